@@ -70,8 +70,8 @@ networkPolicies: true
 clusterDomain: cluster.local
 
 tls:
-  # generate: the chart is the authority. certManager: Certificates of tls.issuerRef.
-  # given: your secrets NAME-tls, NAME-gateway-tls and NAME-client-tls. none: no TLS, and no tokens.
+  # generate: a job of the chart issues and renews them. certManager: Certificates of tls.issuerRef.
+  # given: your secrets NAME-tls, NAME-gateway-tls and NAME-client-tls. none: insecure, without TLS or tokens.
   mode: generate
   # With generate: names of your choice. The first authority signs, all are trusted.
   authorities: [first]
@@ -98,7 +98,6 @@ ingress:
   tlsSecret: ""
   # Gateways speak HTTPS unless tls.mode is none. Your controller may need to be told so here.
   annotations: {}
-  # Not "/": /metrics needs no token.
   paths: [/v1, /console, /varve-local.js, /openapi.json]
 
 monitoring:

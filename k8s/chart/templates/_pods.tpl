@@ -80,11 +80,6 @@ lifecycle:
       command: [sleep, "5"]
 {{- end }}
 
-{{/* The ConfigMap of authorities that is known to exist; empty = there may be none. */}}
-{{- define "varve.trust" }}
-{{- if eq .Values.tls.mode "generate" }}{{ include "varve.name" . }}-trust{{ else }}{{ .Values.tls.trust }}{{ end }}
-{{- end }}
-
 {{/* Takes the context and the secret of the pod's certificate. */}}
 {{- define "varve.volumes" }}
 {{- $ := first . -}}
@@ -94,11 +89,11 @@ lifecycle:
 - name: trust
   projected:
     sources:
-      {{- with include "varve.trust" $ }}
+      {{- with $.Values.tls.trust }}
       - configMap: {name: {{ . }}}
       {{- else }}
       # Of two files with one name the later one counts.
-      - secret: {name: {{ index . 1 }}, optional: true, items: [{key: ca.crt, path: ca.crt}]}
+      - secret: {name: {{ index . 1 }}}
       - configMap: {name: {{ include "varve.name" $ }}-trust, optional: true}
       {{- end }}
 {{- end }}
@@ -122,13 +117,6 @@ lifecycle:
 {{- end }}
 {{- end }}
 
-{{/* Without TLS, nodes may know gateways and operators by this token. Takes the context, the variable and the key. */}}
-{{- define "varve.plainToken" -}}
-- name: {{ index . 1 }}
-  valueFrom:
-    secretKeyRef: {name: {{ include "varve.name" (first .) }}-gateway-tokens, key: {{ index . 2 }}, optional: true}
-{{- end }}
-
 {{/* The spec of a pod that runs a script with a node's certificate, which needs no token; takes the context and the script. */}}
 {{- define "varve.errand" }}
 {{- $ := first . -}}
@@ -141,9 +129,6 @@ containers:
     command: [bash, -ec, {{ index . 1 | quote }}]
     env:
       {{- include "varve.commandLine" $ | nindent 6 }}
-      {{- if not (include "varve.secured" $) }}
-      {{- include "varve.plainToken" (list $ "VARVE_TOKEN" "token") | nindent 6 }}
-      {{- end }}
     resources:
       requests: {cpu: 10m, memory: 256Mi}
       limits: {memory: 512Mi}

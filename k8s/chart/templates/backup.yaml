@@ -37,8 +37,6 @@ spec:
                 {{- include "varve.commandLine" . | nindent 16 }}
                 {{- if include "varve.secured" . }}
                 - {name: VARVE_TOKEN, valueFrom: {secretKeyRef: {name: {{ $name }}-backup-access, key: VARVE_TOKEN}}}
-                {{- else }}
-                {{- include "varve.plainToken" (list . "VARVE_TOKEN" "token") | nindent 16 }}
                 {{- end }}
               {{- include "varve.backupAccess" . | nindent 14 }}
               volumeMounts:

@@ -17,6 +17,12 @@
 {{- fail (printf "%s is a directory, so backup.volume must say what is mounted at /backups" $key) }}
 {{- end }}
 {{- end }}
+{{- if and (eq .Values.tls.mode "none") (lookup "v1" "Secret" .Release.Namespace (print $name "-gateway-tokens")) }}
+{{- fail (printf "gateway tokens need TLS. Before this upgrade, delete the secret %s-gateway-tokens, then run 'kubectl rollout restart statefulset/%s' and wait for it" $name $name) }}
+{{- end }}
+{{- if and (has .Values.tls.mode (list "certManager" "given")) (lookup "v1" "Secret" .Release.Namespace (print $name "-authorities")) }}
+{{- fail (printf "pods trust only the chart's authority. For tls.mode %s, add yours to the ConfigMap %s-trust, and delete the secret %s-authorities" .Values.tls.mode $name $name) }}
+{{- end }}
 {{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
 {{- $founders := dig "metadata" "annotations" "varve.io/founders" (include "varve.founders" .) $running }}
 {{- if ne $founders (include "varve.founders" .) }}

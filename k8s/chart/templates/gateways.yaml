@@ -45,6 +45,7 @@ spec:
           {{- include "varve.container" . | nindent 10 }}
           args: [gateway, --config, /etc/varve/gateway.yaml]
           env:
+            - {name: VARVE_ADMIN_LISTEN, value: "0.0.0.0:4582"}
             {{- if $secured }}
             - {name: VARVE_TLS_CERTIFICATE_CHAIN, value: /etc/varve-tls/tls.crt}
             - {name: VARVE_TLS_PRIVATE_KEY, value: /etc/varve-tls/tls.key}
@@ -55,14 +56,13 @@ spec:
               valueFrom:
                 secretKeyRef: {name: {{ $name }}-access, key: VARVE_CLUSTER_TOKEN, optional: false}
             - {name: VARVE_ADMIN, value: {{ include "varve.addresses" (list . .Values.nodes.replicas "https://" 4522) | quote }}}
-            {{- else }}
-            {{- include "varve.plainToken" (list . "VARVE_CLUSTER_TOKEN" "token") | nindent 12 }}
             {{- end }}
             {{- range $gateways.env }}
             - {{ toJson . }}
             {{- end }}
           ports:
             - {name: http, containerPort: 4580}
+            - {name: admin, containerPort: 4582}
           {{- include "varve.probes" (list "http" (ternary "HTTPS" "HTTP" $secured) 0) | nindent 10 }}
           resources: {{ toJson $gateways.resources }}
           volumeMounts:
@@ -93,6 +93,7 @@ spec:
     {{- else }}
     - {name: http, port: 80, targetPort: http}
     {{- end }}
+    - {name: admin, port: 4582, targetPort: admin}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

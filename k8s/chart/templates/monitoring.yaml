@@ -3,45 +3,29 @@
 {{- $secured := include "varve.secured" . }}
 {{- $labels := merge (include "varve.releaseLabels" . | fromYaml) .Values.monitoring.labels | toJson }}
 {{- $authorities := dict "secret" (dict "name" (print $name "-client-tls") "key" "ca.crt") }}
-{{- with include "varve.trust" . }}{{ $authorities = dict "configMap" (dict "name" . "key" "ca.crt") }}{{ end }}
+{{- with .Values.tls.trust }}{{ $authorities = dict "configMap" (dict "name" . "key" "ca.crt") }}{{ end }}
+{{- $servers := dict $name (include "varve.nodeName" .) }}
+{{- if .Values.gateways.replicas }}{{ $_ := set $servers (print $name "-gateway") (print $name "-gateway") }}{{ end }}
+{{- range $service, $serverName := $servers }}
+---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
-  name: {{ $name }}
+  name: {{ $service }}
   labels: {{ $labels }}
 spec:
   jobLabel: app.kubernetes.io/name
-  selector: {matchLabels: {app.kubernetes.io/name: {{ $name }}}}
+  selector: {matchLabels: {app.kubernetes.io/name: {{ $service }}}}
   endpoints:
     - port: admin
       {{- if $secured }}
       scheme: https
       tlsConfig:
-        serverName: {{ include "varve.nodeName" . }}
+        serverName: {{ $serverName }}
         ca: {{ toJson $authorities }}
         cert: {secret: {name: {{ $name }}-client-tls, key: tls.crt}}
         keySecret: {name: {{ $name }}-client-tls, key: tls.key}
       {{- end }}
-{{- if .Values.gateways.replicas }}
----
-apiVersion: monitoring.coreos.com/v1
-kind: ServiceMonitor
-metadata:
-  name: {{ $name }}-gateway
-  labels: {{ $labels }}
-spec:
-  jobLabel: app.kubernetes.io/name
-  selector: {matchLabels: {app.kubernetes.io/name: {{ $name }}-gateway}}
-  endpoints:
-    {{- if $secured }}
-    - port: https
-      scheme: https
-      tlsConfig:
-        serverName: {{ $name }}-gateway
-        ca: {{ toJson $authorities }}
-    {{- else }}
-    - port: http
-    {{- end }}
 {{- end }}
 {{- if .Values.monitoring.alerts }}
 {{- /* The rules are written for one cluster. Here each series in them is narrowed to this release. */}}

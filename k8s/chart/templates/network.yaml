@@ -39,6 +39,8 @@ spec:
     - ports: [{port: http}]
       from:
         - namespaceSelector: {matchLabels: {varve.io/ingress: "true"}}
+    - ports: [{port: admin}]
+      from:
         - namespaceSelector: {matchLabels: {varve.io/monitoring: "true"}}
 {{- end }}
 {{- end }}

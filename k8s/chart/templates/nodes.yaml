@@ -67,13 +67,14 @@ spec:
             {{- if ne (include "varve.nodeName" .) "varve-node" }}
             - {name: VARVE_TLS_NODE_NAMES, value: {{ include "varve.nodeName" . | quote }}}
             {{- end }}
-            {{- range $key, $optional := dict "ADMINISTRATOR_HASHES" false "GATEWAY_TOKENS" false "BACKUP_HASHES" true }}
+            {{- range $key, $optional := dict "ADMINISTRATOR_HASHES" true "GATEWAY_TOKENS" false "BACKUP_HASHES" true }}
             - name: VARVE_SECURITY_{{ $key }}
               valueFrom:
                 secretKeyRef: {name: {{ $name }}-access, key: VARVE_SECURITY_{{ $key }}, optional: {{ $optional }}}
             {{- end }}
             {{- else }}
-            {{- include "varve.plainToken" (list . "VARVE_SECURITY_GATEWAY_TOKENS" "tokens") | nindent 12 }}
+            # Not in the file, which a pod of the previous release may still read.
+            - {name: VARVE_INSECURE, value: "true"}
             {{- end }}
             {{- range $nodes.env }}
             - {{ toJson . }}

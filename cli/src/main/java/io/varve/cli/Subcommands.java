@@ -58,6 +58,7 @@ import io.varve.cli.indexes.IndexCommand;
 import io.varve.cli.indexes.IndexCreateCommand;
 import io.varve.cli.indexes.IndexDropCommand;
 import io.varve.cli.indexes.IndexListCommand;
+import io.varve.cli.kubernetes.KubernetesSecretsCommand;
 import io.varve.cli.logs.LogCommand;
 import io.varve.cli.logs.LogCreateCommand;
 import io.varve.cli.logs.LogDescribeCommand;
@@ -230,6 +231,8 @@ final class Subcommands {
                     .addSubcommand(new BackupKeygenCommand(globals, console))),
         new Entry(RestoreCommand.class, () -> new RestoreCommand(globals, console)),
         new Entry(CertsCommand.class, () -> new CertsCommand(globals, console)),
+        new Entry(
+            KubernetesSecretsCommand.class, () -> new KubernetesSecretsCommand(globals, console)),
         new Entry(
             AccessCommand.class,
             () ->

@@ -4,11 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.net.InetAddresses;
 import io.varve.client.internal.files.DurableFiles;
+import io.varve.tls.ReloadingKeyManager;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -42,6 +45,35 @@ public final class Authority {
           file, ALIAS, name, DAYS, "-startdate", "-1H", "-ext", "bc:c", "-ext", "ku:c=keyCertSign");
     }
     return new Authority(file);
+  }
+
+  /** Stores the certificate and key of a PEM file in a new PKCS #12 file, and opens that. */
+  public static Authority fromPem(Path pem, Path file) throws IOException {
+    ReloadingKeyManager pair = new ReloadingKeyManager(pem, pem);
+    X509Certificate[] chain = pair.chain().toArray(X509Certificate[]::new);
+    try (OutputStream out = Files.newOutputStream(file)) {
+      KeyStore store = KeyStore.getInstance("PKCS12");
+      store.load(null, null);
+      store.setKeyEntry(ALIAS, pair.getPrivateKey(ALIAS), PASSWORD.toCharArray(), chain);
+      store.store(out, PASSWORD.toCharArray());
+    } catch (GeneralSecurityException e) {
+      throw new IOException(pem + " cannot be used: " + e.getMessage(), e);
+    }
+    return new Authority(file);
+  }
+
+  /** Writes the authority's own {@code ca.crt} and {@code ca.key}. */
+  public void export(Path directory) throws IOException {
+    try {
+      KeyStore store = KeyStore.getInstance(file.toFile(), PASSWORD.toCharArray());
+      pem(directory.resolve("ca.crt"), "CERTIFICATE", store.getCertificate(ALIAS).getEncoded());
+      pem(
+          directory.resolve("ca.key"),
+          "PRIVATE KEY",
+          store.getKey(ALIAS, PASSWORD.toCharArray()).getEncoded());
+    } catch (GeneralSecurityException e) {
+      throw new IOException(file + " cannot be used: " + e.getMessage(), e);
+    }
   }
 
   /**

@@ -2,8 +2,6 @@ package io.varve.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.testing.Checkout;
-import io.varve.testing.Releases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,10 +51,11 @@ class ChartRestoreIT {
 
   @Test
   void volumeRestoredByReleasedChartSurvivesUpgradesAndUninstall() {
-    operator.type(
-        "git -C '%s' archive --prefix released/ %s k8s | tar --extract"
-            .formatted(Checkout.ROOT, Releases.previousCommit()));
-    operator.step("helm install old released/k8s/chart" + RESTORE + WAIT);
+    operator.extractReleased("released");
+    // The released chart does not say "insecure", which this release's nodes would need.
+    String insecure =
+        " --set nodes.env[0].name=VARVE_INSECURE --set-string nodes.env[0].value=true";
+    operator.step("helm install old released/k8s/chart" + RESTORE + insecure + WAIT);
 
     assertVolumeIsKept("old");
   }
@@ -76,7 +75,7 @@ class ChartRestoreIT {
     // The job's pod would delay a deletion of the claim, and so hide it.
     operator.step("kubectl delete job " + release + "-restore --cascade=foreground");
 
-    operator.step("helm upgrade --reuse-values " + chart);
+    operator.step("helm upgrade --reuse-values --set-json nodes.env=[] " + chart);
     assertThat(operator.type("kubectl get jobs")).doesNotContain(release);
     operator.step("helm upgrade " + chart + VALUES);
     operator.step(

@@ -2,19 +2,18 @@ package io.varve.deployment;
 
 import static io.varve.deployment.Manifest.YAML;
 import static io.varve.testing.Manual.snippet;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Streams;
 import io.varve.cli.backup.BackupCommand;
 import io.varve.cli.backup.RestoreCommand;
+import io.varve.cli.certs.Authority;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Lifetime;
 import io.varve.config.MemoryBudget;
 import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.GatewayConfigFile;
-import io.varve.gateway.identity.SigningKeys;
 import io.varve.node.NodeConfig;
 import io.varve.node.config.DataLayout;
 import io.varve.node.config.MemberConfig;
@@ -25,6 +24,7 @@ import io.varve.testing.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,10 +48,7 @@ import tools.jackson.databind.JsonNode;
 class ChartTest {
 
   private static final String GIVEN = "tls.mode=given,tokens.generate=false";
-  private static final String PLAIN =
-      "tls.mode=none,tokens.generate=false,networkPolicies=false,spreadOverZones=false,"
-          + "nodes.resources.requests.cpu=500m,nodes.resources.requests.memory=2Gi,nodes.resources.limits.memory=3Gi,"
-          + "gateways.resources.requests.cpu=250m,gateways.resources.requests.memory=1Gi";
+  private static final String AS_KUSTOMIZE = "tls.nodeName=varve-node";
   private static final String VOLUME =
       ",backup.volume.persistentVolumeClaim.claimName=varve-backups";
   private static final String EVERYTHING =
@@ -75,11 +72,13 @@ class ChartTest {
 
   static Stream<Arguments> directories() {
     return Stream.of(
-        Arguments.of("base gateway", PLAIN),
-        Arguments.of("single-node", PLAIN + ",nodes.replicas=1,gateways.replicas=0"),
-        Arguments.of("production backup", GIVEN + ",backup.target=/backups/varve" + VOLUME),
-        Arguments.of("production restore", GIVEN + ",restore.from=/backups/varve" + VOLUME),
-        Arguments.of("monitoring", GIVEN + ",monitoring.enabled=true,monitoring.alerts=false"));
+        Arguments.of(
+            "single-node",
+            "nodes.replicas=1,gateways.replicas=0,nodes.resources.requests.cpu=500m,"
+                + "nodes.resources.requests.memory=2Gi,nodes.resources.limits.memory=3Gi"),
+        Arguments.of("base backup", "backup.target=/backups/varve" + VOLUME),
+        Arguments.of("base restore", "restore.from=/backups/varve" + VOLUME),
+        Arguments.of("monitoring", "monitoring.enabled=true,monitoring.alerts=false"));
   }
 
   @Test
@@ -102,18 +101,62 @@ class ChartTest {
   void kustomizeAndChartRenderSameObjects(String directories, String values) throws Exception {
     List<JsonNode> kustomized = new ArrayList<>();
     for (String name : directories.split(" ", -1)) {
-      kustomized.addAll(Manifest.rendered("kubectl kustomize k8s/" + name).objects());
+      kustomized.addAll(Manifest.rendered("kubectl kustomize k8s/kustomize/" + name).objects());
     }
 
-    assertThat(normalized(kustomized))
-        .containsExactlyInAnyOrderElementsOf(
-            normalized(chart("varve", values + " --skip-tests").objects()));
+    List<JsonNode> charted =
+        chart("varve", AS_KUSTOMIZE + "," + values + " --skip-tests").objects();
+
+    assertThat(withoutSecretsHook(kustomized))
+        .containsExactlyInAnyOrderElementsOf(withoutSecretsHook(charted));
+  }
+
+  /** Only the chart's hook has an account of its own, and names the authorities. */
+  private static List<String> withoutSecretsHook(List<JsonNode> objects) throws IOException {
+    Pattern ofHook =
+        Pattern.compile(
+            "^\\w+ varve-secrets-hook/|^Job varve-secrets/(metadata|\\S*/serviceAccountName)|--authorities=|/POD_NAMESPACE/");
+    return normalized(objects).stream()
+        .filter(ofHook.asPredicate().negate())
+        .map(line -> line.replace("$(POD_NAMESPACE)", "shop"))
+        .toList();
+  }
+
+  @Test
+  void insecureComponentMatchesTheChartWithoutTls() throws Exception {
+    Path k8s = directory.toRealPath().relativize(Checkout.file("k8s").toRealPath());
+    Files.writeString(
+        directory.resolve("kustomization.yaml"),
+        ("resources: [../k8s/kustomize/base]\n" + snippet("kustomize-insecure"))
+            .replace("../k8s", k8s.toString()));
+    String served = "varve|varve-nodes|varve-gateway";
+    Manifest open = chart("varve", "tls.mode=none,networkPolicies=false").select(served);
+
+    assertThat(
+            normalized(
+                Manifest.rendered("kubectl kustomize " + directory).select(served).objects()))
+        .anyMatch(line -> line.endsWith("/VARVE_INSECURE/value = \"true\""))
+        .noneMatch(line -> line.contains("VARVE_SECURITY"))
+        .containsExactlyInAnyOrderElementsOf(normalized(open.objects()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"tls.mode=generate", "tls.mode=given", "tls.mode=none"})
+  void twoRendersAreEqual(String mode) throws Exception {
+    String values = EVERYTHING + "," + mode;
+
+    assertThat(chart("varve", values).objects()).isEqualTo(chart("varve", values).objects());
+  }
+
+  @Test
+  void chartWithGivenSecretsNeedsNoRole() throws Exception {
+    assertThat(chart("varve", GIVEN).select("varve-secrets.*").objects()).isEmpty();
   }
 
   @ParameterizedTest
   @CsvSource({"backup, CronJob, backup.target", "restore, Job, restore.from"})
   void chartAndComponentGiveTheJobItsKey(String job, String kind, String setting) throws Exception {
-    Path k8s = directory.toRealPath().relativize(Checkout.file("k8s").toRealPath());
+    Path k8s = directory.toRealPath().relativize(Checkout.file("k8s/kustomize").toRealPath());
     Files.writeString(
         directory.resolve("kustomization.yaml"),
         "{resources: [%1$s/%2$s], components: [%1$s/backup-encryption]}".formatted(k8s, job));
@@ -249,11 +292,10 @@ class ChartTest {
 
     NodeConfig node =
         NodeConfig.load(
-            write(all, "ConfigMap", "orders", "varve.yaml"),
-            NodeConfig.overrides().set("nodeId=orders-2"));
+            write(all, "orders", "varve.yaml"), NodeConfig.overrides().set("nodeId=orders-2"));
     GatewayConfig gateway =
         GatewayConfigFile.load(
-            write(all, "ConfigMap", "orders-gateway", "gateway.yaml"),
+            write(all, "orders-gateway", "gateway.yaml"),
             GatewayConfigFile.overrides(),
             MemoryBudget.ofGateway(2L << 30));
 
@@ -262,9 +304,6 @@ class ChartTest {
         .isEqualTo(node.members().stream().map(MemberConfig::clientAddress).toList());
     assertThat(gateway.identity().audience()).isEqualTo("shop");
     assertThat(gateway.identity().issuers()).hasSize(1);
-    assertThat(
-            SigningKeys.open(write(all, "Secret", "orders-gateway-keys", "keys.json"), false).ids())
-        .hasSize(1);
     assertThat(all.only("Ingress").findValuesAsString("path")).contains("/v1").doesNotContain("/");
   }
 
@@ -281,16 +320,14 @@ class ChartTest {
     assertThat(pod.path("volumes").findValuesAsString("secretName")).contains("cluster-b");
     assertThat(pod.at("/containers/0/volumeMounts").findValuesAsString("mountPath"))
         .contains("/etc/b");
-    assertThat(write(all, "ConfigMap", "varve-gateway", "gateway.yaml"))
+    assertThat(write(all, "varve-gateway", "gateway.yaml"))
         .content()
         .containsSubsequence("otherClusters:", "targets: b:4520");
   }
 
-  private Path write(Manifest manifest, String kind, String name, String key) throws IOException {
-    JsonNode value = manifest.named(kind, name).path("data").required(key);
-    return Files.write(
-        directory.resolve(name + "-" + key),
-        kind.equals("Secret") ? value.binaryValue() : value.asString().getBytes(UTF_8));
+  private Path write(Manifest manifest, String name, String key) throws IOException {
+    JsonNode value = manifest.named("ConfigMap", name).path("data").required(key);
+    return Files.writeString(directory.resolve(name + "-" + key), value.asString());
   }
 
   @Test
@@ -313,15 +350,15 @@ class ChartTest {
     Manifest all =
         chart("varve", "ingress.host=varve.example.com --api-versions route.openshift.io/v1");
     JsonNode annotations = all.only("Ingress").at("/metadata/annotations");
-    JsonNode trust =
-        all.named(
-            "Secret",
-            annotations.get("route.openshift.io/destination-ca-certificate-secret").asString());
+    String trust =
+        annotations.get("route.openshift.io/destination-ca-certificate-secret").asString();
 
     assertThat(all.only("Ingress").at("/spec/tls").isMissingNode()).isTrue();
     assertThat(annotations.get("route.openshift.io/termination").asString()).isEqualTo("reencrypt");
-    assertThat(trust.at("/data/tls.crt"))
-        .isEqualTo(all.named("Secret", "varve-gateway-tls").at("/data/ca.crt"));
+    assertThat(arguments(all.named("Job", "varve-secrets"))).contains("--route-trust");
+    assertThat(all.named("Role", "varve-secrets").findValue("resourceNames"))
+        .extracting(JsonNode::asString)
+        .contains(trust);
     assertThat(chart("varve", "ingress.host=varve.example.com").only("Ingress").at("/spec/tls"))
         .hasSize(1);
   }
@@ -402,7 +439,7 @@ class ChartTest {
   void everyPodGetsTheLabels() throws Exception {
     assertThat(pods("podLabels.team=all,nodes.podLabels.team=data,gateways.podLabels.team=web"))
         .extracting(pod -> pod.at("/metadata/labels/team").asString())
-        .containsExactlyInAnyOrder("data", "web", "all", "all", "all", "all");
+        .containsExactlyInAnyOrder("data", "web", "all", "all", "all", "all", "all", "all");
   }
 
   @Test
@@ -417,7 +454,7 @@ class ChartTest {
     assertThat(
             pods(
                 "arbitraryUid=true,podSecurityContext.fsGroupChangePolicy=Always,containerSecurityContext.readOnlyRootFilesystem=false"))
-        .hasSize(6)
+        .hasSize(8)
         .allSatisfy(pod ->
             assertThat(pod.findValues("securityContext")).containsExactly(ofPod, ofContainer));
   }
@@ -432,9 +469,17 @@ class ChartTest {
 
   @Test
   void nodeCertificateVerifiesForEveryHostName() throws Exception {
-    Manifest made = chart("varve", "tls.extraNames={db.example.com}");
-    Path authority = write(made, "ConfigMap", "varve-trust", "ca.crt");
-    Path certificate = write(made, "Secret", "varve-tls", "tls.crt");
+    String hosts =
+        arguments(chart("varve", "tls.extraNames={db.example.com}").named("Job", "varve-secrets"))
+            .stream()
+            .filter(argument -> argument.startsWith("--host="))
+            .findFirst()
+            .orElseThrow()
+            .substring("--host=".length());
+    Authority.open(directory.resolve("authority.p12"))
+        .issue(directory, "varve", List.of(hosts.split(",")), Duration.ofHours(1), 1);
+    Path authority = directory.resolve("ca.crt");
+    Path certificate = directory.resolve("tls.crt");
 
     for (String name :
         List.of(

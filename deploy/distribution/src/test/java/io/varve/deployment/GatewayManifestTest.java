@@ -8,8 +8,6 @@ import io.varve.config.MemoryBudget;
 import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.GatewayConfigFile;
 import io.varve.gateway.identity.IdentityMode;
-import io.varve.node.NodeConfig;
-import io.varve.testing.Manual;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,8 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Renders {@code k8s/gateway} with {@code kubectl kustomize}, and checks that its objects are
- * consistent with each other, {@code k8s/base}, the image and the configuration.
+ * Renders {@code k8s/kustomize/base} with {@code kubectl kustomize}, and checks that the gateways'
+ * objects are consistent with each other, the nodes, the image and the configuration.
  */
 @Tag("system")
 class GatewayManifestTest {
@@ -36,29 +34,16 @@ class GatewayManifestTest {
 
   @BeforeAll
   static void render() throws IOException, InterruptedException {
-    gateway = Manifest.rendered("kubectl kustomize k8s/gateway");
-    base = Manifest.rendered("kubectl kustomize k8s/base");
-  }
-
-  @Test
-  void manualsOverlaySetsTheImageOfTheGateways() throws Exception {
-    Path k8s = directory.toRealPath().relativize(ROOT.resolve("k8s").toRealPath());
-    Files.writeString(
-        directory.resolve("kustomization.yaml"),
-        Manual.snippet("kustomize-overlay")
-            .replace("../k8s/production", "%1$s/base, %1$s/gateway".formatted(k8s)));
-
-    Manifest overlay = Manifest.rendered("kubectl kustomize " + directory);
-
-    assertThat(overlay.only("Deployment").findValuesAsString("image"))
-        .containsOnly("registry.example.com/varve:1");
+    base = Manifest.rendered("kubectl kustomize k8s/kustomize/base");
+    gateway = base.select("varve-gateway");
   }
 
   @Test
   void rendersDeploymentServiceConfigMapAndDisruptionBudget() {
     assertThat(gateway.objects())
         .extracting(object -> object.path("kind").asString())
-        .containsExactlyInAnyOrder("Deployment", "Service", "ConfigMap", "PodDisruptionBudget");
+        .containsExactlyInAnyOrder(
+            "Deployment", "Service", "ConfigMap", "PodDisruptionBudget", "NetworkPolicy");
     assertThat(deployment().at("/spec/replicas").asInt()).isGreaterThan(1);
     assertThat(gateway.only("PodDisruptionBudget").at("/spec/maxUnavailable").asInt()).isEqualTo(1);
   }
@@ -72,6 +57,8 @@ class GatewayManifestTest {
         case "Service" -> assertThat(object.at("/spec/selector")).isEqualTo(labels);
         case "Deployment", "PodDisruptionBudget" ->
             assertThat(object.at("/spec/selector/matchLabels")).isEqualTo(labels);
+        case "NetworkPolicy" ->
+            assertThat(object.at("/spec/podSelector/matchLabels")).isEqualTo(labels);
         default -> assertThat(object.path("kind").asString()).isEqualTo("ConfigMap");
       }
     }
@@ -111,7 +98,6 @@ class GatewayManifestTest {
     GatewayConfig config = config();
     assertThat(config.listen().getAddress().isAnyLocalAddress()).isTrue();
     assertThat(config.listen().getPort()).isEqualTo(4580);
-    assertThat(container().path("ports")).hasSize(1);
     assertThat(port(container().path("ports"), "http")).isEqualTo(4580);
     assertThat(container().at("/livenessProbe/httpGet/path").asString()).isEqualTo("/live");
     assertThat(container().at("/startupProbe/httpGet/path").asString()).isEqualTo("/live");
@@ -149,7 +135,12 @@ class GatewayManifestTest {
     assertThat(container().path("volumeMounts"))
         .extracting(
             mount -> mount.path("name").asString() + "=" + mount.path("mountPath").asString())
-        .containsExactly("config=/etc/varve", "keys=" + keys.getParent(), "tmp=/tmp");
+        .containsExactly(
+            "config=/etc/varve",
+            "keys=" + keys.getParent(),
+            "tmp=/tmp",
+            "tls=/etc/varve-tls",
+            "trust=/etc/varve-trust");
     assertThat(config.at("/metadata/name").asString()).matches("varve-gateway-[a-z0-9]+");
     assertThat(pod().path("volumes"))
         .anyMatch(volume ->
@@ -158,41 +149,24 @@ class GatewayManifestTest {
         .anyMatch(volume ->
             volume.at("/name").asString().equals("keys")
                 && volume.at("/secret/secretName").asString().equals("varve-gateway-keys"));
-    // The manual's command must use the same secret name and file name.
-    assertThat(Files.readString(ROOT.resolve("docs/gateway.md")))
-        .contains("secret generic varve-gateway-keys --from-file " + keys.getFileName() + "\n");
   }
 
   @Test
-  void gatewaysAndNodesReadTokensFromSameOptionalSecret() throws IOException {
-    JsonNode shown = variable(container(), "VARVE_CLUSTER_TOKEN");
-    JsonNode asked =
-        variable(
-            base.only("StatefulSet").at("/spec/template/spec/containers/0"),
-            "VARVE_SECURITY_GATEWAY_TOKENS");
+  void metricsAreScrapedFromTheAdminPortWithACertificate() throws Exception {
+    JsonNode endpoint =
+        Manifest.rendered("kubectl kustomize k8s/kustomize/monitoring")
+            .named("ServiceMonitor", "varve-gateway")
+            .at("/spec/endpoints/0");
 
+    assertThat(endpoint.path("port").asString()).isEqualTo("admin");
+    assertThat(endpoint.at("/tlsConfig/cert/secret/name").asString()).isEqualTo("varve-client-tls");
+    assertThat(gateway.only("Service").findValuesAsString("targetPort")).contains("admin");
+    assertThat(container().at("/env/0/value").asString())
+        .isEqualTo("0.0.0.0:" + port(container().path("ports"), "admin"));
     assertThat(GatewayConfigFile.keys())
         .extracting(ConfigKey::variable)
-        .contains("VARVE_CLUSTER_TOKEN");
-    assertThat(NodeConfig.keys())
-        .extracting(ConfigKey::variable)
-        .contains("VARVE_SECURITY_GATEWAY_TOKENS");
-    for (JsonNode secret : List.of(shown, asked)) {
-      assertThat(secret.path("optional").asBoolean()).isTrue();
-      assertThat(secret.path("name").asString()).isEqualTo("varve-gateway-tokens");
-      assertThat(Files.readString(ROOT.resolve("docs/gateway.md")))
-          .contains("--from-literal " + secret.path("key").asString() + "=TOKEN");
-    }
-    assertThat(shown.path("key")).isNotEqualTo(asked.path("key"));
-  }
-
-  private static JsonNode variable(JsonNode container, String name) {
-    for (JsonNode variable : container.path("env")) {
-      if (variable.path("name").asString().equals(name)) {
-        return variable.at("/valueFrom/secretKeyRef");
-      }
-    }
-    throw new AssertionError("there is no variable " + name);
+        .containsAll(
+            container().path("env").valueStream().map(one -> one.path("name").asString()).toList());
   }
 
   @Test

@@ -22,13 +22,13 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Renders {@code k8s/base} with {@code kubectl kustomize}, and checks that its objects are
- * consistent with each other and with the image.
+ * Renders {@code k8s/kustomize/base} with {@code kubectl kustomize}, and checks that the nodes'
+ * objects are consistent with each other and with the image.
  */
 @Tag("system")
 class KubernetesManifestTest {
 
-  private static final String RENDER = "kubectl kustomize k8s/base";
+  private static final String RENDER = "kubectl kustomize k8s/kustomize/base";
 
   private static Manifest manifest = Manifest.empty();
 
@@ -36,7 +36,7 @@ class KubernetesManifestTest {
 
   @BeforeAll
   static void render() throws IOException, InterruptedException {
-    manifest = Manifest.rendered(RENDER);
+    manifest = Manifest.rendered(RENDER).select("varve|varve-nodes");
   }
 
   /** Places the overlay beside a copy of the manifests, as the manual instructs. */
@@ -53,7 +53,7 @@ class KubernetesManifestTest {
 
     Manifest rendered = Manifest.rendered("kubectl kustomize " + mine);
 
-    for (String kind : List.of("StatefulSet", "Deployment")) {
+    for (String kind : List.of("StatefulSet", "Deployment", "Job", "CronJob")) {
       assertThat(rendered.only(kind).findValuesAsString("image"))
           .isNotEmpty()
           .containsOnly("registry.example.com/varve:1");
@@ -65,7 +65,12 @@ class KubernetesManifestTest {
     assertThat(manifest.objects())
         .extracting(object -> object.path("kind").asString())
         .containsExactlyInAnyOrder(
-            "StatefulSet", "Service", "Service", "ConfigMap", "PodDisruptionBudget");
+            "StatefulSet",
+            "Service",
+            "Service",
+            "ConfigMap",
+            "PodDisruptionBudget",
+            "NetworkPolicy");
   }
 
   @Test
@@ -98,7 +103,8 @@ class KubernetesManifestTest {
   void additionalPodsAreConfiguredToJoin() throws IOException {
     Map<String, String> environment = new HashMap<>();
     for (JsonNode variable : container().path("env")) {
-      if (variable.has("value")) {
+      // The certificates exist only in the pod.
+      if (variable.has("value") && !variable.path("name").asString().startsWith("VARVE_TLS_")) {
         environment.put(
             variable.path("name").asString(),
             variable
@@ -141,6 +147,8 @@ class KubernetesManifestTest {
         case "Service" -> assertThat(object.at("/spec/selector")).isEqualTo(labels);
         case "StatefulSet", "PodDisruptionBudget" ->
             assertThat(object.at("/spec/selector/matchLabels")).isEqualTo(labels);
+        case "NetworkPolicy" ->
+            assertThat(object.at("/spec/podSelector/matchLabels")).isEqualTo(labels);
         default -> assertThat(object.path("kind").asString()).isEqualTo("ConfigMap");
       }
     }
@@ -186,7 +194,12 @@ class KubernetesManifestTest {
     assertThat(container().path("volumeMounts"))
         .extracting(
             mount -> mount.path("name").asString() + "=" + mount.path("mountPath").asString())
-        .containsExactly("data=/var/lib/varve", "config=/etc/varve", "tmp=/tmp");
+        .containsExactly(
+            "data=/var/lib/varve",
+            "config=/etc/varve",
+            "tmp=/tmp",
+            "tls=/etc/varve-tls",
+            "trust=/etc/varve-trust");
     assertThat(statefulSet().at("/spec/volumeClaimTemplates/0/metadata/name").asString())
         .isEqualTo("data");
     assertThat(config("varve-0").dataDirectory()).hasToString("/var/lib/varve/data");

@@ -3,16 +3,13 @@ package io.varve.deployment;
 import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.varve.testing.Checkout;
-import io.varve.testing.Releases;
+import io.varve.testing.processes.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -185,7 +182,8 @@ class KubernetesPageIT {
 
   private void rotateCertificateAuthority(ServicePod service) throws IOException {
     operator.type("cp -r client former");
-    assertThat(operator.attempt(UPGRADE + "--set 'tls.authorities={second}'"))
+    assertThat(operator.attempt(UPGRADE + "--set 'tls.authorities={second}'")).endsWith("exit 1");
+    assertThat(operator.type("kubectl logs job/varve-secrets"))
         .contains("nobody trusts the authority 'second' yet");
     for (String step :
         List.of(
@@ -302,21 +300,33 @@ class KubernetesPageIT {
   void releasedKustomizeDeploymentIsUpgradedAndRestored() throws Exception {
     String released = Operator.property("releasedImage");
     operator.enter("shop");
-    operator.type(
-        "mv k8s next; git -C '%s' archive %s k8s | tar --extract"
-            .formatted(Checkout.ROOT, Releases.previousCommit()));
-    overlay("mine", released, "production");
+    operator.type("mv k8s next");
+    operator.extractReleased(".");
+    operator.overlay("mine", released, "production");
     operator.step(
-        "./varve certs --out secrets --host 'varve,*.varve-nodes'; cp -r secrets/client .");
+        """
+        '%s' certs --out secrets --host 'varve,*.varve-nodes'
+        cp -r secrets/client .
+        kubectl create secret generic varve-access --from-env-file secrets/node.env
+        kubectl create secret generic varve-gateway-access --from-env-file secrets/gateway.env
+        kubectl create secret generic varve-gateway-keys --from-file secrets/gateway/keys.json
+        kubectl create secret generic varve-tls --from-file secrets/node
+        kubectl create secret generic varve-gateway-tls --from-file secrets/gateway
+        kubectl create secret generic varve-client-tls --from-file secrets/client
+        """
+            .formatted(Release.previous().distribution().orElseThrow().resolve("varve")));
     operator.step(snippet("kustomize-install"));
+    String secrets = "kubectl get secrets --output 'jsonpath={..resourceVersion}'";
+    String before = operator.type(secrets);
     String token =
         operator.type(
             "kubectl exec varve-0 --container varve -- varve access create orders --rights read,append");
 
     try (ServicePod service = new ServicePod(operator, "shop", released, "varve:4520", token)) {
       operator.type("rm -r k8s; mv next k8s");
-      overlay("mine", image, "production");
-      operator.step(snippet("kustomize-upgrade"));
+      operator.overlay("mine", image, "kustomize/base");
+      operator.step(snippet("kustomize-install"));
+      assertThat(operator.type(secrets)).as("the user's own secrets").isEqualTo(before);
       assertThat(operator.step(IN_A_NODE + "verify --deadline 60"))
           .contains("equal: all 3 nodes", "varve-0.varve-nodes:4520");
 
@@ -331,36 +341,17 @@ class KubernetesPageIT {
     }
 
     operator.claimBackups("");
-    overlay("mine", image, "production", "backup");
-    operator.step(snippet("kustomize-backup"));
+    operator.overlay("mine", image, "kustomize/base", "kustomize/backup");
+    operator.step(snippet("kustomize-backup-token"));
+    operator.step(snippet("kustomize-install"));
     operator.step(
         "kubectl create job now --from cronjob/varve-backup; kubectl wait job/now --for condition=Complete --timeout 5m");
     String history = history();
     operator.loseAllButTheBackups();
-    overlay("restoring", image, "restore");
+    operator.overlay("restoring", image, "kustomize/restore");
     operator.step(snippet("kustomize-restore"));
-    overlay("mine", image, "production");
+    operator.overlay("mine", image, "kustomize/base");
     operator.step(snippet("kustomize-install"));
     assertThat(history()).isEqualTo(history);
-  }
-
-  private void overlay(String name, String of, String... resources) throws IOException {
-    String patch =
-        """
-          - target: {kind: %s}
-            patch: |
-              {apiVersion: apps/v1, kind: %1$s, metadata: {name: any}, spec: {template: {spec: {containers: [%s, name: %s}]}}}}
-        """;
-    Files.writeString(
-        Files.createDirectories(operator.directory.resolve(name)).resolve("kustomization.yaml"),
-        snippet("kustomize-overlay")
-                .replace(
-                    "../k8s/production",
-                    Stream.of(resources).map("../k8s/"::concat).collect(Collectors.joining(", ")))
-                .replace("registry.example.com/varve", of.substring(0, of.lastIndexOf(':')))
-                .replace("\"1\"", '"' + of.substring(of.lastIndexOf(':') + 1) + '"')
-            + "patches:\n"
-            + patch.formatted("StatefulSet", SMALL, "varve")
-            + patch.formatted("Deployment", SMALL, "gateway"));
   }
 }

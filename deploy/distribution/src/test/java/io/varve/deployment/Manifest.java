@@ -93,6 +93,15 @@ public record Manifest(List<JsonNode> objects) {
         .orElseThrow(() -> new AssertionError("there is no " + kind + " " + name));
   }
 
+  /** The objects with one of these names, ignoring Kustomize's hash. */
+  Manifest select(String names) {
+    String pattern = "(" + names + ")(-[2456789bcdfghkmt]{10})?";
+    return new Manifest(
+        objects.stream()
+            .filter(object -> object.at("/metadata/name").asString().matches(pattern))
+            .toList());
+  }
+
   List<JsonNode> ofKind(String kind) {
     return objects.stream().filter(object -> object.path("kind").asString().equals(kind)).toList();
   }

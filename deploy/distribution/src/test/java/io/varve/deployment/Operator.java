@@ -1,10 +1,12 @@
 package io.varve.deployment;
 
+import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
 import io.varve.testing.Programs;
+import io.varve.testing.Releases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +16,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Runs the manual's commands in temporary namespaces of the Kubernetes cluster that a system
@@ -101,6 +105,56 @@ final class Operator implements AutoCloseable {
         kubectl config set-context --current --namespace %1$s
         """
             .formatted(name));
+  }
+
+  /** Writes the manual's overlay for an image, with small pods and these directories of k8s/. */
+  void overlay(String name, String of, String... resources) throws IOException {
+    String patch =
+        """
+          - target: {kind: %s}
+            patch: |
+              {apiVersion: apps/v1, kind: %1$s, metadata: {name: any}, spec: {template: {spec: {containers: [%s, name: %s}]}}}}
+        """;
+    Files.writeString(
+        Files.createDirectories(directory.resolve(name)).resolve("kustomization.yaml"),
+        snippet("kustomize-overlay")
+                .replace(
+                    "../k8s/kustomize/base",
+                    Stream.of(resources).map("../k8s/"::concat).collect(Collectors.joining(", ")))
+                .replace("registry.example.com/varve", of.substring(0, of.lastIndexOf(':')))
+                .replace("\"1\"", '"' + of.substring(of.lastIndexOf(':') + 1) + '"')
+            + "patches:\n"
+            + patch.formatted("StatefulSet", KubernetesPageIT.SMALL, "varve")
+            + patch.formatted("Deployment", KubernetesPageIT.SMALL, "gateway"));
+  }
+
+  /** Writes the previous release's k8s/ into a directory. */
+  void extractReleased(String into) {
+    type(
+        "mkdir -p %s; git -C '%s' archive %s k8s | tar --extract --directory %1$s"
+            .formatted(into, Checkout.ROOT, Releases.previousCommit()));
+  }
+
+  /** Starts a pod in which to run commands. The network policies let it reach the nodes. */
+  void startIdlePod(String namespace, String name, String image) {
+    type(
+        """
+        kubectl --namespace %1$s create --filename - <<END
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: %3$s, labels: {varve.io/client: "true"}}
+        spec:
+          terminationGracePeriodSeconds: 0
+          securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
+          containers:
+            - name: idle
+              image: %2$s
+              command: [sleep, infinity]
+              securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+        END
+        kubectl --namespace %1$s wait pod/%3$s --for condition=Ready --timeout 5m
+        """
+            .formatted(namespace, image, name));
   }
 
   /** Forwards a port until the result is closed. */

@@ -16,46 +16,33 @@ final class ServicePod implements AutoCloseable {
    * Starts the service with the certificate in the operator's directory {@code client}.
    *
    * @param image the image that provides the Java client
+   * @param token empty for a cluster without TLS
    */
   ServicePod(Operator operator, String namespace, String image, String target, String token)
       throws IOException {
     this.operator = operator;
     this.kubectl = "kubectl --namespace " + namespace;
-    operator.type(
-        """
-        %1$s create --filename - <<END
-        apiVersion: v1
-        kind: Pod
-        metadata: {name: service, labels: {varve.io/client: "true"}}
-        spec:
-          terminationGracePeriodSeconds: 0
-          securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
-          containers:
-            - name: service
-              image: %2$s
-              command: [sleep, infinity]
-              securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
-        END
-        %1$s wait pod/service --for condition=Ready --timeout 5m
-        """
-            .formatted(kubectl, image));
+    operator.startIdlePod(namespace, "service", image);
     List<String> classPath = new ArrayList<>(List.of("/opt/varve/lib/*"));
     for (String entry : ContainerWorkspace.callersClassPath()) {
       classPath.add("/tmp/" + classPath.size() + "-" + Path.of(entry).getFileName());
       operator.type(
           "%s cp '%s' service:%s".formatted(kubectl, entry, classPath.get(classPath.size() - 1)));
     }
-    renewCertificate();
+    if (!token.isEmpty()) {
+      renewCertificate();
+    }
     // Only the client's deadline fails a call, since latency depends on the machine.
     String java =
-        "exec %s exec --stdin service -- env VARVE_TOKEN=%s java %s -XX:+UseSerialGC -Xmx128m -Dvarve.callers.slowestSeconds=60 -Djava.library.path=/opt/varve/lib/native -cp '%s' %s %s /tmp/client"
+        "exec %s exec --stdin service -- env VARVE_TOKEN=%s java %s -XX:+UseSerialGC -Xmx128m -Dvarve.callers.slowestSeconds=60 -Djava.library.path=/opt/varve/lib/native -cp '%s' %s %s %s"
             .formatted(
                 kubectl,
                 token,
                 ContainerWorkspace.FRUGAL_JVM,
                 String.join(":", classPath),
                 CallersProcess.class.getName(),
-                target);
+                target,
+                token.isEmpty() ? "" : "/tmp/client");
     callers = new CallersProcess(operator.shell(java), operator.directory.resolve("service.log"));
   }
 

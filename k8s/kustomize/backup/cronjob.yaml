@@ -52,8 +52,5 @@ spec:
             - name: trust
               projected:
                 sources:
-                  - secret:
-                      name: varve-client-tls
-                      optional: true
-                      items: [{key: ca.crt, path: ca.crt}]
+                  - secret: {name: varve-client-tls}
                   - configMap: {name: varve-trust, optional: true}

@@ -26,6 +26,13 @@ spec:
       automountServiceAccountToken: false
       # Variables of services are not for nodes, which take VARVE_… for settings.
       enableServiceLinks: false
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: varve
       affinity:
         podAntiAffinity:
           # Two of three on one machine would be lost together, and the majority with them.
@@ -76,13 +83,37 @@ spec:
             # For "varve" in a shell in the pod.
             - name: VARVE_TARGET
               value: varve-0.varve-nodes:4520,varve-1.varve-nodes:4520,varve-2.varve-nodes:4520
-            # With this secret only gateways may set origins (docs/identity.md).
+            - name: VARVE_TLS_CERTIFICATE_CHAIN
+              value: /etc/varve-tls/tls.crt
+            - name: VARVE_TLS_PRIVATE_KEY
+              value: /etc/varve-tls/tls.key
+            - name: VARVE_TLS_TRUSTED_CERTIFICATES
+              value: /etc/varve-trust/ca.crt
+            - name: VARVE_SECURITY_ADMINISTRATOR_HASHES
+              valueFrom:
+                secretKeyRef:
+                  name: varve-access
+                  key: VARVE_SECURITY_ADMINISTRATOR_HASHES
+                  optional: true
             - name: VARVE_SECURITY_GATEWAY_TOKENS
               valueFrom:
                 secretKeyRef:
-                  name: varve-gateway-tokens
-                  key: tokens
+                  name: varve-access
+                  key: VARVE_SECURITY_GATEWAY_TOKENS
+                  optional: false
+            - name: VARVE_SECURITY_BACKUP_HASHES
+              valueFrom:
+                secretKeyRef:
+                  name: varve-access
+                  key: VARVE_SECURITY_BACKUP_HASHES
                   optional: true
+            # For "varve" in a shell in the pod.
+            - name: VARVE_TLS_CA
+              value: /etc/varve-trust/ca.crt
+            - name: VARVE_TLS_CERT
+              value: /etc/varve-tls/tls.crt
+            - name: VARVE_TLS_KEY
+              value: /etc/varve-tls/tls.key
           ports:
             - name: grpc
               containerPort: 4520
@@ -128,12 +159,13 @@ spec:
               drop:
                 - ALL
           # A node divides what the limit lets it take: "Memory" in docs/configuration.md.
+          # As much as may be taken is asked for, so that a machine short of memory evicts others first.
           resources:
             requests:
-              cpu: 500m
-              memory: 2Gi
+              cpu: "2"
+              memory: 4Gi
             limits:
-              memory: 3Gi
+              memory: 4Gi
           volumeMounts:
             - name: data
               mountPath: /var/lib/varve
@@ -143,6 +175,12 @@ spec:
             # Nodes put nothing here. The JVM's tools (jcmd) meet it here.
             - name: tmp
               mountPath: /tmp
+            - name: tls
+              mountPath: /etc/varve-tls
+              readOnly: true
+            - name: trust
+              mountPath: /etc/varve-trust
+              readOnly: true
       volumes:
         - name: config
           configMap:
@@ -150,6 +188,15 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 16Mi
+        - name: tls
+          secret:
+            secretName: varve-tls
+        # The authorities: those of the ConfigMap varve-trust if there is one, since the later of two files counts.
+        - name: trust
+          projected:
+            sources:
+              - secret: {name: varve-tls}
+              - configMap: {name: varve-trust, optional: true}
   volumeClaimTemplates:
     - metadata:
         name: data

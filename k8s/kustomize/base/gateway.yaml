@@ -7,5 +7,5 @@ identity:
   signingKeys: /etc/varve-keys/keys.json
   # Who may come: keys that you register (varve token register), unless you let unknown ones register themselves.
   selfRegistration: false
-  # The ingress speaks TLS, which a gateway behind it does not see.
+  # Browsers come through an ingress that speaks TLS.
   secureCookie: always

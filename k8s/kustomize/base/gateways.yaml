@@ -1,3 +1,4 @@
+# In front of the gateways belongs an ingress of yours.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -19,6 +20,13 @@ spec:
       automountServiceAccountToken: false
       # Variables of services are not for gateways, which take VARVE_… for settings.
       enableServiceLinks: false
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: varve-gateway
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:
@@ -44,19 +52,36 @@ spec:
             - --config
             - /etc/varve/gateway.yaml
           env:
+            - name: VARVE_ADMIN_LISTEN
+              value: 0.0.0.0:4582
+            - name: VARVE_TLS_CERTIFICATE_CHAIN
+              value: /etc/varve-tls/tls.crt
+            - name: VARVE_TLS_PRIVATE_KEY
+              value: /etc/varve-tls/tls.key
+            - name: VARVE_CLUSTER_CERTIFICATE_CHAIN
+              value: /etc/varve-tls/tls.crt
+            - name: VARVE_CLUSTER_PRIVATE_KEY
+              value: /etc/varve-tls/tls.key
+            - name: VARVE_CLUSTER_TRUSTED_CERTIFICATES
+              value: /etc/varve-trust/ca.crt
             - name: VARVE_CLUSTER_TOKEN
               valueFrom:
                 secretKeyRef:
-                  name: varve-gateway-tokens
-                  key: token
-                  optional: true
+                  name: varve-gateway-access
+                  key: VARVE_CLUSTER_TOKEN
+                  optional: false
+            - name: VARVE_ADMIN
+              value: https://varve-0.varve-nodes:4522,https://varve-1.varve-nodes:4522,https://varve-2.varve-nodes:4522
           ports:
             - name: http
               containerPort: 4580
+            - name: admin
+              containerPort: 4582
           startupProbe:
             httpGet:
               path: /live
               port: http
+              scheme: HTTPS
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 300
@@ -64,6 +89,7 @@ spec:
             httpGet:
               path: /live
               port: http
+              scheme: HTTPS
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
@@ -72,6 +98,7 @@ spec:
             httpGet:
               path: /ready
               port: http
+              scheme: HTTPS
             periodSeconds: 5
             timeoutSeconds: 3
             failureThreshold: 2
@@ -87,10 +114,11 @@ spec:
               drop:
                 - ALL
           # A gateway divides what the limit lets it take: "Memory" in docs/gateway-reference.md.
+          # As much as may be taken is asked for, so that a machine short of memory evicts others first.
           resources:
             requests:
-              cpu: 250m
-              memory: 1Gi
+              cpu: 500m
+              memory: 1536Mi
             limits:
               memory: 1536Mi
           volumeMounts:
@@ -102,6 +130,12 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: tls
+              mountPath: /etc/varve-tls
+              readOnly: true
+            - name: trust
+              mountPath: /etc/varve-trust
+              readOnly: true
       volumes:
         - name: config
           configMap:
@@ -113,3 +147,12 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 16Mi
+        - name: tls
+          secret:
+            secretName: varve-gateway-tls
+        # The authorities: those of the ConfigMap varve-trust if there is one, since the later of two files counts.
+        - name: trust
+          projected:
+            sources:
+              - secret: {name: varve-gateway-tls}
+              - configMap: {name: varve-trust, optional: true}

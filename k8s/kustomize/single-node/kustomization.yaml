@@ -1,4 +1,4 @@
-# One node, for development: nothing is replicated, and nothing is secured.
+# One node without gateways, for development. Nothing is replicated.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 
@@ -16,6 +16,9 @@ configMapGenerator:
       - varve.yaml
 
 patches:
+  - target: {name: varve-gateway}
+    patch: |
+      {$patch: delete, apiVersion: v1, kind: Any, metadata: {name: any}}
   - target: {kind: StatefulSet}
     patch: |
       - {op: remove, path: /spec/template/spec/containers/0/readinessProbe/initialDelaySeconds}
@@ -29,3 +32,6 @@ patches:
             containers:
               - name: varve
                 env: [{name: VARVE_TARGET, value: "varve-0.varve-nodes:4520"}]
+                resources:
+                  requests: {cpu: 500m, memory: 2Gi}
+                  limits: {memory: 3Gi}

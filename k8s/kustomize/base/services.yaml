@@ -36,3 +36,22 @@ spec:
     - name: admin
       port: 4522
       targetPort: admin
+---
+# For browsers and devices, through an ingress: any gateway takes any request, and a stream may go on at another one.
+apiVersion: v1
+kind: Service
+metadata:
+  name: varve-gateway
+  labels:
+    app.kubernetes.io/name: varve-gateway
+spec:
+  selector:
+    app.kubernetes.io/name: varve-gateway
+  ports:
+    - name: https
+      port: 443
+      targetPort: http
+      appProtocol: https
+    - name: admin
+      port: 4582
+      targetPort: admin

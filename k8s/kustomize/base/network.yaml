@@ -59,6 +59,9 @@ spec:
         - namespaceSelector:
             matchLabels:
               varve.io/ingress: "true"
+    - ports:
+        - port: admin
+      from:
         - namespaceSelector:
             matchLabels:
               varve.io/monitoring: "true"

@@ -1,5 +1,4 @@
-# Gives the jobs of k8s/backup and k8s/restore the key file backup.key of your secret varve-backup-key:
-# docs/kustomize.md.
+# Gives the backup and restore jobs the key file backup.key of your secret varve-backup-key: docs/kustomize.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 

@@ -28,9 +28,12 @@ spec:
     matchLabels:
       app.kubernetes.io/name: varve-gateway
   endpoints:
-    - port: https
+    - port: admin
       scheme: https
       tlsConfig:
         serverName: varve-gateway
         ca:
           secret: {name: varve-client-tls, key: ca.crt}
+        cert:
+          secret: {name: varve-client-tls, key: tls.crt}
+        keySecret: {name: varve-client-tls, key: tls.key}
