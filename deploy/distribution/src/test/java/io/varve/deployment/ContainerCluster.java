@@ -80,7 +80,7 @@ final class ContainerCluster implements AutoCloseable {
     nodes.forEach(node -> Engine.awaitHealth(node.getContainerId(), "healthy"));
   }
 
-  /** As strict as k8s/base: what a node writes goes to its volume, and nothing runs from /tmp. */
+  /** As strict as k8s/: what a node writes goes to its volume, and nothing runs from /tmp. */
   private void harden(CreateContainerCmd command) {
     Objects.requireNonNull(command.getHostConfig())
         .withReadonlyRootfs(true)
