@@ -7,6 +7,7 @@ x-varve: &varve
   cap_drop: [ALL]
   mem_limit: 1g
   stop_grace_period: 30s
+  networks: [default, monitoring]
 
 x-node: &node
   <<: *varve
@@ -54,7 +55,7 @@ services:
   prometheus:
     image: prom/prometheus:v3.5.0
     restart: unless-stopped
-    ports: ["127.0.0.1:9090:9090"]
+    networks: [monitoring]
     volumes:
       - ./compose/prometheus.yaml:/etc/prometheus/prometheus.yml:ro
       - ./monitoring/alerts.yaml:/etc/prometheus/alerts.yaml:ro
@@ -63,13 +64,25 @@ services:
   grafana:
     image: grafana/grafana:12.2.0
     restart: unless-stopped
+    networks: [monitoring]
     ports: ["127.0.0.1:3000:3000"]
     environment:
+      # Read-only and without a login, so other host names are refused (DNS rebinding).
       GF_AUTH_ANONYMOUS_ENABLED: "true"
+      GF_SERVER_DOMAIN: localhost
+      GF_SERVER_ENFORCE_DOMAIN: "true"
+      # Otherwise admin/admin logs in.
+      GF_SECURITY_DISABLE_INITIAL_ADMIN_CREATION: "true"
       GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /etc/grafana/varve.json
     volumes:
       - ./compose/grafana-datasource.yaml:/etc/grafana/provisioning/datasources/varve.yaml:ro
       - ./monitoring/dashboard.json:/etc/grafana/varve.json:ro
+
+networks:
+  # For your services.
+  default:
+  # Prometheus and Grafana ask for no credentials, so they are only here.
+  monitoring:
 
 volumes:
   node-1:

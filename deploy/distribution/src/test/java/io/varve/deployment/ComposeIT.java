@@ -23,24 +23,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.ObjectMapper;
 
 /**
- * Follows docs/containers.md with the machine's Compose and Prometheus, then breaks each node under
- * load: no call fails or takes 5 s. Prometheus answers every query of the dashboard; Grafana itself
- * is not started.
+ * Follows docs/containers.md with the machine's Compose and Prometheus. Prometheus answers every
+ * query of the dashboard; Grafana itself is not started.
  */
 @Timeout(1_200)
 @Tag("system")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ComposeIT {
 
   private static final List<String> NODES = List.of("node-1", "node-2", "node-3");
+  private static final List<String> SERVERS =
+      List.of("node-1", "node-2", "node-3", "gateway-1", "gateway-2");
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /**
@@ -67,13 +71,13 @@ class ComposeIT {
   private final Map<String, String> containers = new HashMap<>();
   private ContainerWorkspace place;
 
-  @BeforeEach
+  @BeforeAll
   void prepare(@TempDir Path directory) throws IOException {
     place = new ContainerWorkspace(directory);
     Files.writeString(directory.resolve("override.yaml"), OVERRIDE.formatted(place.image));
   }
 
-  @AfterEach
+  @AfterAll
   void end() {
     if (place != null) {
       place.close();
@@ -90,40 +94,138 @@ class ComposeIT {
     return place.run(block.replace("docker compose --file deploy/compose.yaml", compose()));
   }
 
-  @Test
-  void securedClusterServesThroughPartitionKillAndRestartOfEachNode() throws Exception {
+  private void withCluster(Executable test) throws Throwable {
     assertThat(snippet("compose-build")).contains("docker build");
     try {
       runBlock(snippet("compose-up"));
-      for (String service : List.of("node-1", "node-2", "node-3", "gateway-1", "gateway-2")) {
+      for (String service : SERVERS) {
         containers.put(service, place.run(compose() + " ps --quiet " + service));
         Engine.awaitHealth(containers.get(service), "healthy");
       }
-      assertThat(runBlock(snippet("compose-append")))
-          .contains("appended at position", "leader node-");
-      assertThat(
-              place.run(
-                  ". deploy/secrets/administrator.sh; ! VARVE_TOKEN= ./varve head --target localhost:4520"))
-          .contains("requires an access token");
-      // The dashboard's panels of groups are empty until there is one.
-      varve("group", "create", "watched");
-      String token = varve("access", "create", "service", "--rights", "read,append");
-      try (CallersProcess service =
-          place.service(
-              place.name + "_default",
-              "node-1:4520,node-2:4520,node-3:4520",
-              "deploy/secrets/client",
-              token)) {
-        assertMonitored();
-        NODES.forEach(this::partitionKillAndRestart);
-        service.assertUndisturbed();
-      }
-      varve("verify");
+      test.execute();
     } finally {
       Files.writeString(
           Path.of("target", "compose.log"), place.run(compose() + " logs --no-color"));
       runBlock(snippet("compose-down"));
     }
+  }
+
+  /** No call fails or takes 5 s. */
+  @Test
+  void securedClusterServesThroughPartitionKillAndRestartOfEachNode() throws Throwable {
+    withCluster(() -> {
+      assertThat(runBlock(snippet("compose-append")))
+          .contains("appended at position", "leader node-");
+      assertTokenIsRequired();
+      // The dashboard's panels of groups are empty until there is one.
+      varve("group", "create", "watched");
+      String token = varve("access", "create", "service", "--rights", "read,append");
+      try (CallersProcess service =
+          place.service(
+              network("default"),
+              "node-1:4520,node-2:4520,node-3:4520",
+              "deploy/secrets/client",
+              token)) {
+        assertMonitored();
+        // A partition must leave no second route.
+        SERVERS.forEach(server ->
+            Engine.docker("network", "disconnect", network("monitoring"), containers.get(server)));
+        NODES.forEach(this::partitionKillAndRestart);
+        service.assertUndisturbed();
+      }
+      varve("verify");
+    });
+  }
+
+  @Test
+  void neighbourWithoutCredentialsCanOnlyCheckHealth() throws Throwable {
+    withCluster(() -> {
+      assertThat(neighbourRequests("node-1:4522", "GET /ready")).contains(" 200 ");
+      assertThat(neighbourRequests("gateway-1:4580", "GET /ready")).contains(" 200 ");
+
+      for (String call : List.of("read", "append --source a --type T", "backup /tmp/backup")) {
+        assertThat(neighbourRuns("! varve --tls-ca /ca.crt --target node-1:4520 " + call))
+            .as(call)
+            .contains("the caller presented no certificate");
+      }
+      assertThat(neighbourRequests("node-1:4521", "GET /")).contains("alert");
+      assertThat(neighbourRequests("node-1:4522", "GET /metrics")).contains(" 403 ");
+      assertThat(neighbourRequests("gateway-1:4582", "GET /metrics")).contains(" 403 ");
+      assertThat(neighbourRequests("gateway-1:4580", "GET /metrics")).contains(" 404 ");
+      for (String request : List.of("GET /v1/events", "POST /v1/events", "GET /v1/stats")) {
+        assertThat(neighbourRequests("gateway-1:4580", request)).as(request).contains(" 401 ");
+      }
+      assertThat(
+              neighbourRuns(
+                  "! varve token get --tls-ca /ca.crt --http https://varve-gateway:4580 --key /tmp/key"))
+          .contains("not registered");
+
+      String prometheus = address(place.run(compose() + " ps --quiet prometheus"), "monitoring");
+      assertQueryFindsData(prometheus, "sum(up) == 5");
+      assertThat(neighbourRuns("timeout 5 bash -c ': >/dev/tcp/" + prometheus + "/9090' || echo unreachable"))
+          .contains("unreachable");
+    });
+  }
+
+  @Test
+  void singleContainerServesOnlyWithAToken() {
+    try {
+      place.run(
+          snippet("container-up")
+              .replace("--name varve", "--dns 127.0.0.1 --name " + place.name)
+              .replace("--volume varve:/var/lib/varve varve", place.image));
+      Engine.awaitHealth(place.name, "healthy");
+
+      assertThat(place.run(". deploy/secrets/administrator.sh; ./varve append --target localhost:4520 --source a --type T"))
+          .contains("appended at position");
+      assertTokenIsRequired();
+    } finally {
+      Engine.docker("rm", "--force", "--volumes", place.name);
+    }
+  }
+
+  private void assertTokenIsRequired() {
+    assertThat(
+            place.run(
+                ". deploy/secrets/administrator.sh; ! VARVE_TOKEN= ./varve head --target localhost:4520"))
+        .contains("requires an access token");
+  }
+
+  /** Runs a script in a container on the Compose network that has only the CA's certificate. */
+  private String neighbourRuns(String script) {
+    return Engine.docker(
+        "run",
+        "--rm",
+        "--no-healthcheck",
+        "--dns=127.0.0.1",
+        "--network=" + network("default"),
+        "--add-host=varve-gateway:" + address(containers.get("gateway-1"), "default"),
+        "--volume=" + place.directory.resolve("deploy/secrets/client/ca.crt") + ":/ca.crt:ro",
+        "--entrypoint=bash",
+        place.image,
+        "-c",
+        script);
+  }
+
+  /** Returns the response to an HTTPS request, or OpenSSL's error. */
+  private String neighbourRequests(String address, String request) {
+    return neighbourRuns(
+        """
+        printf '%s HTTP/1.1\\r\\nHost: varve\\r\\nContent-Length: 0\\r\\nConnection: close\\r\\n\\r\\n' |
+          openssl s_client -quiet -connect %s || true
+        """
+            .formatted(request, address));
+  }
+
+  private String network(String name) {
+    return place.name + "_" + name;
+  }
+
+  private String address(String container, String network) {
+    return Engine.docker(
+        "inspect",
+        "--format={{(index .NetworkSettings.Networks \"" + network(network) + "\").IPAddress}}",
+        container);
   }
 
   private String varve(String... words) {
@@ -136,7 +238,7 @@ class ComposeIT {
 
   private void partitionKillAndRestart(String node) {
     String container = containers.get(node);
-    String network = place.name + "_default";
+    String network = network("default");
     // The loss of a leader is what callers notice most.
     varve("cluster", "transfer-leader", node);
     System.out.println(Instant.now() + ": cutting off " + node);
@@ -162,8 +264,7 @@ class ComposeIT {
   /** Asserts that every dashboard query returns data, and that every metric in an alert exists. */
   private void assertMonitored() throws IOException {
     Path monitoring = Checkout.file("deploy/monitoring");
-    List<String> queries = new ArrayList<>(List.of("sum(up) == 5"));
-    queries.addAll(
+    List<String> queries = new ArrayList<>(
         JSON.readTree(monitoring.resolve("dashboard.json").toFile()).findValuesAsString("expr"));
     Pattern.compile("varve_\\w+")
         .matcher(Files.readString(monitoring.resolve("alerts.yaml")))
@@ -172,23 +273,27 @@ class ComposeIT {
         // Only a standby exports it; see StandbyPageTest.
         .filter(metric -> !metric.equals("varve_standby_lag_seconds"))
         .forEach(queries::add);
-    for (String query : queries) {
-      URI uri =
-          URI.create(
-              "http://127.0.0.1:9090/api/v1/query?query="
-                  + URLEncoder.encode(query.replace("$__rate_interval", "1m"), UTF_8));
-      Eventually.holds(
-          query,
-          Duration.ofMinutes(1),
-          () ->
-              !JSON.readTree(
-                      http.send(
-                              HttpRequest.newBuilder(uri).build(),
-                              HttpResponse.BodyHandlers.ofString())
-                          .body())
-                  .at("/data/result")
-                  .isEmpty());
-    }
+    String prometheus = address(place.run(compose() + " ps --quiet prometheus"), "monitoring");
+    queries.forEach(query -> assertQueryFindsData(prometheus, query));
     System.out.println(queries.size() + " queries found something");
+  }
+
+  private void assertQueryFindsData(String prometheus, String query) {
+    URI uri =
+        URI.create(
+            "http://%s:9090/api/v1/query?query=%s"
+                .formatted(
+                    prometheus, URLEncoder.encode(query.replace("$__rate_interval", "1m"), UTF_8)));
+    Eventually.holds(
+        query,
+        Duration.ofMinutes(1),
+        () ->
+            !JSON.readTree(
+                    http.send(
+                            HttpRequest.newBuilder(uri).build(),
+                            HttpResponse.BodyHandlers.ofString())
+                        .body())
+                .at("/data/result")
+                .isEmpty());
   }
 }
