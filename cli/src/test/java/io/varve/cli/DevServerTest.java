@@ -5,12 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.varve.cli.doctor.ClusterDiagnosis;
 import io.varve.demo.DevServer;
+import io.varve.http.AllowedHosts;
 import io.varve.testing.Ports;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +34,7 @@ class DevServerTest {
   }
 
   private DevServer start(DevServer.Ports at) throws InterruptedException {
-    return DevServer.start(directory.resolve("data"), "127.0.0.1", at, ClusterDiagnosis::of);
+    return DevServer.start(directory.resolve("data"), "127.0.0.1", new AllowedHosts(Set.of("dev.example")), at, ClusterDiagnosis::of);
   }
 
   @Test
@@ -49,6 +55,30 @@ class DevServerTest {
                   .statusCode())
           .isEqualTo(200);
       assertThatThrownBy(() -> start(freePorts())).hasMessageContaining("data");
+    }
+  }
+
+  @Test
+  @SuppressWarnings("try")
+  void httpPortsServeOnlyLocalAndListedNames() throws Exception {
+    try (var _ = start(ports)) {
+      for (int port : new int[] {ports.http(), ports.admin()}) {
+        assertThat(live(port, "site.example")).startsWith("HTTP/1.1 403 ");
+        assertThat(live(port, "varve")).startsWith("HTTP/1.1 200 ");
+        assertThat(live(port, "dev.example")).startsWith("HTTP/1.1 200 ");
+      }
+      assertThat(live(ports.http(), "dev.example"))
+          .contains("access-control-allow-origin: http://dev.example:5173");
+    }
+  }
+
+  /** Sends the request of a page on another port of the host. */
+  private static String live(int port, String host) throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      String request =
+          "GET /live HTTP/1.1\r\nHost: %1$s\r\nOrigin: http://%1$s:5173\r\nConnection: close\r\n\r\n";
+      socket.getOutputStream().write(request.formatted(host).getBytes(StandardCharsets.UTF_8));
+      return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 

@@ -6,6 +6,7 @@ import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.endpoints.Diagnosis;
 import io.varve.gateway.identity.Grants;
 import io.varve.http.AdminOptions;
+import io.varve.http.AllowedHosts;
 import io.varve.node.NodeConfig;
 import io.varve.node.VarveNode;
 import io.varve.node.api.ApiOptions;
@@ -51,10 +52,11 @@ public final class DevServer implements AutoCloseable {
    * Starts the node on the directory's data, if any, and returns once the gateway serves too.
    *
    * @param host {@code 127.0.0.1}, or {@code 0.0.0.0} for all interfaces
+   * @param names the host names that the HTTP ports answer to
    * @throws RuntimeException if a port or the directory is in use, or the node does not get ready
    */
   public static DevServer start(
-      Path directory, String host, Ports ports, Function<GatewayConfig, Diagnosis> diagnosis)
+      Path directory, String host, AllowedHosts names, Ports ports, Function<GatewayConfig, Diagnosis> diagnosis)
       throws InterruptedException {
     MemberConfig self = new MemberConfig(NODE, local(ports.raft()), local(ports.grpc()));
     VarveNode node =
@@ -63,7 +65,7 @@ public final class DevServer implements AutoCloseable {
                 .listen(new HostAndPort(host, ports.grpc()))
                 .security(Security.insecure())
                 .api(ApiOptions.builder().advertise(false).build())
-                .admin(AdminOptions.builder().listen(new HostAndPort(host, ports.admin())).build())
+                .admin(AdminOptions.builder().listen(new HostAndPort(host, ports.admin())).allowedHosts(names).build())
                 .build());
     try {
       awaitReady(node);
@@ -73,6 +75,8 @@ public final class DevServer implements AutoCloseable {
                   directory.resolve("gateway-keys.json"),
                   List.of(Grants.EVERYTHING))
               .listen(new InetSocketAddress(host, ports.http()))
+              .allowedHosts(names)
+              .allowedOrigins(OpenGateway.origins(names))
               .admin(List.of(local(ports.admin())))
               .build();
       return new DevServer(node, Gateway.start(config, diagnosis.apply(config)));

@@ -4,11 +4,13 @@ import io.varve.gateway.GatewayConfig;
 import io.varve.gateway.http.Access;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityOptions;
+import io.varve.http.AllowedHosts;
 import io.varve.sources.LogNames;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Configures a gateway for local trials, on which every client is an administrator. */
@@ -40,7 +42,14 @@ final class OpenGateway {
             .build();
     return GatewayConfig.of(targets, identity).toBuilder()
         .otherLogs(otherLogs)
-        .allowedOrigins(Set.of("http://localhost:*", "http://127.0.0.1:*"))
+        .allowedOrigins(origins(AllowedHosts.LOCAL))
         .drain(DRAIN);
+  }
+
+  /** Returns the CORS origins of development servers on this machine and on the listed hosts. */
+  static Set<String> origins(AllowedHosts hosts) {
+    return Stream.concat(Stream.of("localhost", "127.0.0.1"), hosts.names().stream())
+        .flatMap(host -> Stream.of("http://" + host + ":*", "https://" + host + ":*"))
+        .collect(Collectors.toSet());
   }
 }

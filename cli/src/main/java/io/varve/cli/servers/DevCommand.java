@@ -7,8 +7,11 @@ import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.UsageException;
 import io.varve.cli.doctor.ClusterDiagnosis;
 import io.varve.demo.DevServer;
+import io.varve.http.AllowedHosts;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -31,6 +34,12 @@ public final class DevCommand implements Callable<Integer> {
       paramLabel = "DIR",
       description = "Data directory. Default: varve-dev in the working directory.")
   private Path data = Path.of("varve-dev");
+
+  @Option(
+      names = "--allow-host",
+      paramLabel = "NAME",
+      description = "Also serve HTTP requests for this host name, and its pages. May be repeated.")
+  private Set<String> allowedHosts = new HashSet<>();
 
   private final Console console;
 
@@ -66,7 +75,7 @@ public final class DevCommand implements Callable<Integer> {
 
   private DevServer start(String host, DevServer.Ports ports) throws InterruptedException {
     try {
-      return DevServer.start(data, host, ports, ClusterDiagnosis::of);
+      return DevServer.start(data, host, new AllowedHosts(allowedHosts), ports, ClusterDiagnosis::of);
     } catch (RuntimeException e) {
       throw CommandException.refused("development mode cannot start: " + CauseMessages.of(e));
     }
