@@ -34,7 +34,12 @@ class DevServerTest {
   }
 
   private DevServer start(DevServer.Ports at) throws InterruptedException {
-    return DevServer.start(directory.resolve("data"), "127.0.0.1", new AllowedHosts(Set.of("dev.example")), at, ClusterDiagnosis::of);
+    return DevServer.start(
+        directory.resolve("data"),
+        "127.0.0.1",
+        new AllowedHosts(Set.of("dev.example")),
+        at,
+        ClusterDiagnosis::of);
   }
 
   @Test

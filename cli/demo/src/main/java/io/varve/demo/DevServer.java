@@ -56,7 +56,11 @@ public final class DevServer implements AutoCloseable {
    * @throws RuntimeException if a port or the directory is in use, or the node does not get ready
    */
   public static DevServer start(
-      Path directory, String host, AllowedHosts names, Ports ports, Function<GatewayConfig, Diagnosis> diagnosis)
+      Path directory,
+      String host,
+      AllowedHosts names,
+      Ports ports,
+      Function<GatewayConfig, Diagnosis> diagnosis)
       throws InterruptedException {
     MemberConfig self = new MemberConfig(NODE, local(ports.raft()), local(ports.grpc()));
     VarveNode node =
@@ -65,7 +69,11 @@ public final class DevServer implements AutoCloseable {
                 .listen(new HostAndPort(host, ports.grpc()))
                 .security(Security.insecure())
                 .api(ApiOptions.builder().advertise(false).build())
-                .admin(AdminOptions.builder().listen(new HostAndPort(host, ports.admin())).allowedHosts(names).build())
+                .admin(
+                    AdminOptions.builder()
+                        .listen(new HostAndPort(host, ports.admin()))
+                        .allowedHosts(names)
+                        .build())
                 .build());
     try {
       awaitReady(node);

@@ -75,7 +75,8 @@ public final class DevCommand implements Callable<Integer> {
 
   private DevServer start(String host, DevServer.Ports ports) throws InterruptedException {
     try {
-      return DevServer.start(data, host, new AllowedHosts(allowedHosts), ports, ClusterDiagnosis::of);
+      return DevServer.start(
+          data, host, new AllowedHosts(allowedHosts), ports, ClusterDiagnosis::of);
     } catch (RuntimeException e) {
       throw CommandException.refused("development mode cannot start: " + CauseMessages.of(e));
     }

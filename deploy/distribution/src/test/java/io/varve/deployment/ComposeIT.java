@@ -162,7 +162,9 @@ class ComposeIT {
 
       String prometheus = address(place.run(compose() + " ps --quiet prometheus"), "monitoring");
       assertQueryFindsData(prometheus, "sum(up) == 5");
-      assertThat(neighbourRuns("timeout 5 bash -c ': >/dev/tcp/" + prometheus + "/9090' || echo unreachable"))
+      assertThat(
+              neighbourRuns(
+                  "timeout 5 bash -c ': >/dev/tcp/" + prometheus + "/9090' || echo unreachable"))
           .contains("unreachable");
     });
   }
@@ -176,7 +178,9 @@ class ComposeIT {
               .replace("--volume varve:/var/lib/varve varve", place.image));
       Engine.awaitHealth(place.name, "healthy");
 
-      assertThat(place.run(". deploy/secrets/administrator.sh; ./varve append --target localhost:4520 --source a --type T"))
+      assertThat(
+              place.run(
+                  ". deploy/secrets/administrator.sh; ./varve append --target localhost:4520 --source a --type T"))
           .contains("appended at position");
       assertTokenIsRequired();
     } finally {
@@ -264,8 +268,10 @@ class ComposeIT {
   /** Asserts that every dashboard query returns data, and that every metric in an alert exists. */
   private void assertMonitored() throws IOException {
     Path monitoring = Checkout.file("deploy/monitoring");
-    List<String> queries = new ArrayList<>(
-        JSON.readTree(monitoring.resolve("dashboard.json").toFile()).findValuesAsString("expr"));
+    List<String> queries =
+        new ArrayList<>(
+            JSON.readTree(monitoring.resolve("dashboard.json").toFile())
+                .findValuesAsString("expr"));
     Pattern.compile("varve_\\w+")
         .matcher(Files.readString(monitoring.resolve("alerts.yaml")))
         .results()
