@@ -115,7 +115,7 @@ class GatewayManifestTest {
     String image = Files.readString(ROOT.resolve("deploy/Dockerfile"));
 
     assertThat(image)
-        .containsPattern("(?m)^EXPOSE .*\\b4580$")
+        .containsPattern("(?m)^EXPOSE .*\\b4580 4582$")
         .contains("USER 10001:10001\n")
         .contains("ENTRYPOINT [\"/opt/varve/varve\"]\n");
     assertThat(pod().at("/securityContext/runAsUser").asInt()).isEqualTo(10001);

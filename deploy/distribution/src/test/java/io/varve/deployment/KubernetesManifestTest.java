@@ -182,7 +182,7 @@ class KubernetesManifestTest {
     String image = Files.readString(ROOT.resolve("deploy/Dockerfile"));
 
     assertThat(image)
-        .contains("EXPOSE 4520 4521 4522 4580\n")
+        .contains("EXPOSE 4520 4521 4522 4580 4582\n")
         .contains("USER 10001:10001\n")
         .contains("VOLUME /var/lib/varve\n")
         .contains("CMD [\"node\", \"--config\", \"/etc/varve/varve.yaml\"]\n");
