@@ -48,7 +48,8 @@ EXPOSE 4520 4521 4522 4580 4582
 # The gateway of "varve dev".
 EXPOSE 4709
 
-# Healthy = ready: it has found its cluster, knows a leader and has caught up. Kubernetes does not look at this.
+# Healthy = ready: it has found its cluster, knows a leader and has caught up; under "varve dev", its gateway serves too.
+# Kubernetes does not look at this.
 HEALTHCHECK --interval=5s --timeout=3s --start-period=60s --retries=3 CMD ["/opt/varve/healthcheck"]
 
 # The launcher replaces itself by the JVM: signals reach it, and SIGTERM is a clean stop.

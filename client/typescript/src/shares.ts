@@ -34,7 +34,7 @@ function entry(holder: ShareHolder, prefix: string, access: pb.ShareAccess): New
 
 /**
  * Makes entries that give or withdraw shares. Append them, or return them from a decider, among the events. A prefix
- * matches literally, so end it with a separator. Needs format level 7 and, with access tokens, the right `share`.
+ * ends in a separator, such as `/`. Needs format level 7 and, with access tokens, the right `share`.
  */
 export const Share = {
   read(holder: ShareHolder, prefix: string): NewEvent {

@@ -24,7 +24,7 @@ class Share:
     access tokens, the right `share`.
     """
 
-    #: Matched literally, so end it with a separator.
+    #: Ends in a separator, such as ``/``.
     prefix: str
     access: ShareAccess
     _: KW_ONLY

@@ -41,6 +41,7 @@ import io.varve.cli.gateway.clients.TokenGetCommand;
 import io.varve.cli.gateway.clients.TokenGrantCommand;
 import io.varve.cli.gateway.clients.TokenKeygenCommand;
 import io.varve.cli.gateway.clients.TokenListCommand;
+import io.varve.cli.gateway.clients.TokenReadmitCommand;
 import io.varve.cli.gateway.clients.TokenRegisterCommand;
 import io.varve.cli.gateway.clients.TokenRevokeCommand;
 import io.varve.cli.groups.GroupCommand;
@@ -260,6 +261,7 @@ final class Subcommands {
                     .addSubcommand(new TokenRegisterCommand(globals, console))
                     .addSubcommand(new TokenGrantCommand(globals, console))
                     .addSubcommand(new TokenRevokeCommand(globals, console))
+                    .addSubcommand(new TokenReadmitCommand(globals, console))
                     .addSubcommand(new TokenListCommand(globals, console))),
         new Entry(
             BenchCommand.class,

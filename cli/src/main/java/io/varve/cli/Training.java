@@ -5,6 +5,7 @@ import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.Lifetime;
 import io.varve.cli.servers.NodeConfigOptions;
+import io.varve.config.MemoryBudget;
 import io.varve.demo.DemoCluster;
 import io.varve.demo.DemoPorts;
 import java.io.IOException;
@@ -82,7 +83,8 @@ public final class Training {
             Optional.empty(),
             DemoPorts::free,
             true,
-            Duration.ofMillis(100))) {
+            Duration.ofMillis(100),
+            MemoryBudget.embedded())) {
       cluster.awaitReady(Duration.ofMinutes(5));
 
       String target = cluster.ports().clientAddresses();

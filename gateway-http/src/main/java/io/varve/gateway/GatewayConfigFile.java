@@ -22,6 +22,7 @@ import io.varve.gateway.sse.StreamOptions;
 import io.varve.http.AdminOptions;
 import io.varve.http.AllowedHosts;
 import io.varve.sources.LogNames;
+import io.varve.sources.SourcePrefixes;
 import io.varve.text.SavedText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -232,6 +233,17 @@ public final class GatewayConfigFile {
     }
   }
 
+  private static List<String> prefixes(ConfigSection section, String key, List<String> defaults) {
+    List<String> prefixes = section.texts(key, defaults);
+    for (String prefix : prefixes) {
+      Optional<String> why = SourcePrefixes.whyOpenEnded(prefix);
+      if (why.isPresent()) {
+        throw section.refused(key, why.get());
+      }
+    }
+    return prefixes;
+  }
+
   private static List<String> logs(ConfigSection section, String key) {
     List<String> named = section.texts(key, List.of());
     return section.taken(key, () -> Grants.everything().in(named).logs());
@@ -282,8 +294,8 @@ public final class GatewayConfigFile {
             Duration.ofMinutes(10));
     boolean register = section.flag("selfRegistration", defaults.selfRegistration());
     boolean create = section.flag("createSigningKeys", defaults.createSigningKeys());
-    List<String> read = section.texts("read", defaults.defaultGrants().read());
-    List<String> append = section.texts("append", defaults.defaultGrants().append());
+    List<String> read = prefixes(section, "read", defaults.defaultGrants().read());
+    List<String> append = prefixes(section, "append", defaults.defaultGrants().append());
     Grants lists = allowLists(section);
     List<String> logs = logs(section, "logs");
     SecureCookie secure = choice(section, "secureCookie", defaults.secureCookie());

@@ -36,6 +36,22 @@ public final class GatewayHeap {
     return memory.ofHeap(8, 16 * MIB, Limits.defaults().heldPageBytes());
   }
 
+  /** Returns the configuration with the default sizes of a memory budget. */
+  public static GatewayConfig withDefaultSizes(GatewayConfig config, MemoryBudget memory) {
+    return config.toBuilder()
+        .streams(
+            config.streams().toBuilder()
+                .bufferBytes(defaultBufferBytes(memory))
+                .ringBytes(defaultRingBytes(memory))
+                .build())
+        .limits(
+            config.limits().toBuilder()
+                .heldBodyBytes(defaultHeldBodyBytes(memory))
+                .heldPageBytes(defaultHeldPageBytes(memory))
+                .build())
+        .build();
+  }
+
   /** Returns the configuration with the sizes reduced that would exhaust the heap, and warns. */
   public static GatewayConfig fit(GatewayConfig config, MemoryBudget memory) {
     StreamOptions.Builder streams = config.streams().toBuilder();

@@ -86,6 +86,18 @@ public record NodeConfig(
     return of(joining.self(), dataDirectory, List.of(), Optional.of(joining));
   }
 
+  /** Like {@link #of(String, Path, List)}, with the default sizes of a memory budget. */
+  public static NodeConfig of(
+      String nodeId, Path dataDirectory, List<MemberConfig> members, MemoryBudget memory) {
+    NodeConfig sized = NodeConfigFile.defaults(memory);
+    return of(nodeId, dataDirectory, members).toBuilder()
+        .pipeline(sized.pipeline())
+        .routing(sized.routing())
+        .reads(sized.reads())
+        .raft(sized.raft())
+        .build();
+  }
+
   static NodeConfig of(
       MemberConfig self,
       Path dataDirectory,

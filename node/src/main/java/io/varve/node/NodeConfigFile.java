@@ -55,6 +55,11 @@ final class NodeConfigFile {
 
   private NodeConfigFile() {}
 
+  /** Returns a configuration whose only use is its default sizes. */
+  static NodeConfig defaults(MemoryBudget memory) {
+    return parse(MINIMAL, new Overrides(List.of()), memory);
+  }
+
   /** Returns all keys in parsing order, except those inside a member entry. */
   static List<ConfigKey> keys() {
     List<ConfigKey> keys = new ArrayList<>();

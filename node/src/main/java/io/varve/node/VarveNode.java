@@ -94,7 +94,12 @@ public final class VarveNode implements AutoCloseable {
 
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  private VarveNode(NodeConfig config, Halt halt, Time time, Deque<AutoCloseable> opened) {
+  private VarveNode(
+      NodeConfig config,
+      Halt halt,
+      Time time,
+      Supplier<Optional<String>> alsoNotReady,
+      Deque<AutoCloseable> opened) {
     this.config = config;
     this.time = time;
     this.opened = opened;
@@ -130,7 +135,7 @@ public final class VarveNode implements AutoCloseable {
     health = open(HealthMonitor.start(cluster::ready, HEALTH_INTERVAL));
     registerMetrics();
     api = open(startApi(purge, copies));
-    reportServing();
+    reportServing(alsoNotReady);
   }
 
   /**
@@ -156,9 +161,23 @@ public final class VarveNode implements AutoCloseable {
    * Starts a node whose timers, retention, purges, scrubs and token checks run on the given clock.
    */
   public static VarveNode start(NodeConfig config, Halt halt, Time time) {
+    return start(config, halt, time, Optional::empty);
+  }
+
+  /**
+   * Starts a node whose admin port also reports the readiness of something else in its process.
+   *
+   * @param alsoNotReady why that is not ready; empty = ready. It does not affect {@link #ready()}
+   */
+  public static VarveNode startBeside(NodeConfig config, Supplier<Optional<String>> alsoNotReady) {
+    return start(config, Halt.process(), Time.SYSTEM, alsoNotReady);
+  }
+
+  private static VarveNode start(
+      NodeConfig config, Halt halt, Time time, Supplier<Optional<String>> alsoNotReady) {
     Deque<AutoCloseable> opened = new ArrayDeque<>();
     try {
-      return new VarveNode(config, halt, time, opened);
+      return new VarveNode(config, halt, time, alsoNotReady, opened);
     } catch (RuntimeException | Error e) {
       opened.forEach(VarveNode::closeQuietly);
       throw e;
@@ -253,13 +272,13 @@ public final class VarveNode implements AutoCloseable {
     return ApiServer.start(listen, services, admission().map(this::open), config.api(), metrics);
   }
 
-  private void reportServing() {
+  private void reportServing(Supplier<Optional<String>> alsoNotReady) {
     LOG.info("Node {} serves its API at {}", config.nodeId(), config.listen().text());
     operations
         .health()
         .serves(
             pipeline::running,
-            cluster::notReady,
+            () -> cluster.notReady().or(alsoNotReady),
             cluster::standsAside,
             cluster::configuredDifferently);
     operations.status().follow(cluster::standing, cluster::absentMembers);

@@ -60,10 +60,19 @@ public record MemoryBudget(
 
   /** Like {@link #ofNode}, without additional heap for the history cache. */
   public static MemoryBudget ofNodeWithBaseHeap(long limit) {
+    return withHeapUpTo(BASE_NODE_HEAP, limit);
+  }
+
+  /** The budget for nodes and a gateway that share a JVM which has yet to start. */
+  public static MemoryBudget ofNodesAndGateway(int nodes, long limit) {
+    return withHeapUpTo(Math.min(nodes, 2) * BASE_NODE_HEAP, limit);
+  }
+
+  private static MemoryBudget withHeapUpTo(long maxHeap, long limit) {
     long bounded = bounded(limit);
     long share = clamp(bounded / 8, MIN_DIRECT, MAX_NODE_DIRECT);
     long direct = Math.max(share, Math.min(bounded / 4, SUFFICIENT_NODE_DIRECT));
-    long heap = Math.min(BASE_NODE_HEAP, (bounded - (direct - share)) * 2 / 3);
+    long heap = Math.min(maxHeap, (bounded - (direct - share)) * 2 / 3);
     return new MemoryBudget(limit, aligned(heap), aligned(direct), 0, CacheSizes.NONE);
   }
 
@@ -157,6 +166,51 @@ public record MemoryBudget(
     return JVM + heap + direct + blockCache() + 2 * writeBuffers();
   }
 
+  /**
+   * Returns this budget if it is within its limit.
+   *
+   * @throws ConfigException if the configured sizes could get the process killed
+   */
+  public MemoryBudget requireWithinLimit() {
+    if (peak() <= limit) {
+      return this;
+    }
+    boolean setsStore =
+        configured.blockCache().orElse(0) > 0 || configured.writeBuffers().orElse(0) > 0;
+    throw new ConfigException(
+        ("the configured sizes need at least %d MiB of memory, but there are %d MiB (%s)."
+                + " Raise the limit, or lower %s-Xmx or -XX:MaxDirectMemorySize")
+            .formatted(
+                Math.ceilDiv(setsStore ? minLimitOfNode() : peak(), MIB),
+                limit / MIB,
+                parts(),
+                setsStore ? "tuning.blockCacheBytes, tuning.writeBufferBytes, " : ""));
+  }
+
+  /** More than the peak, because a larger limit also enlarges the derived sizes. */
+  private long minLimitOfNode() {
+    long step = 64 * MIB;
+    long enough = Math.ceilDiv(peak(), step) * step;
+    while (ofNodeWithBaseHeap(enough).with(configured).withHistoryHeap().peak() > enough) {
+      enough += step;
+    }
+    return enough;
+  }
+
+  /** The part of one of {@code nodes} that share this budget with a gateway. */
+  public MemoryBudget nodePart(int nodes) {
+    CacheSizes store =
+        CacheSizes.ofStore(
+            Math.min(blockCache(), BASE_BLOCK_CACHE) / nodes, writeBuffers() / nodes);
+    long part = Math.min(BASE_NODE_HEAP, (heap - gatewayPart().heap) / nodes);
+    return new MemoryBudget(limit, part, direct, 0, store);
+  }
+
+  /** The part of a gateway that shares this budget with nodes. */
+  public MemoryBudget gatewayPart() {
+    return ofGateway(limit, heap / 4, direct);
+  }
+
   /** Returns {@code heap / part}, clamped to the given range. */
   public long ofHeap(int part, long min, long max) {
     return clamp(heap / part, min, max);
@@ -164,9 +218,13 @@ public record MemoryBudget(
 
   @Override
   public String toString() {
+    return "at most %d of %d MiB: %s".formatted(peak() / MIB, limit / MIB, parts());
+  }
+
+  private String parts() {
     String jvm =
-        "at most %d of %d MiB: heap %d, JVM overhead %d, direct buffers %d"
-            .formatted(peak() / MIB, limit / MIB, heap / MIB, JVM / MIB, direct / MIB);
+        "heap %d, JVM overhead %d, direct buffers %d"
+            .formatted(heap / MIB, JVM / MIB, direct / MIB);
     return blockCache() == 0
         ? jvm
         : jvm

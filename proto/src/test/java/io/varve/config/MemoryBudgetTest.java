@@ -1,6 +1,7 @@
 package io.varve.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -107,6 +108,38 @@ class MemoryBudgetTest {
             }
           }
         }
+      }
+    }
+  }
+
+  @Test
+  void cachesBeyondTheLimitAreRefusedWithALimitThatSuffices() {
+    CacheSizes sizes =
+        new CacheSizes(OptionalLong.empty(), OptionalLong.of(GIB), OptionalLong.empty());
+
+    assertThatThrownBy(node(512 * MIB, sizes)::requireWithinLimit)
+        .hasMessageContainingAll(
+            "at least 2624 MiB", "there are 512 MiB", "tuning.blockCacheBytes");
+    assertThat(node(2_624 * MIB, sizes).requireWithinLimit().blockCache()).isEqualTo(GIB);
+  }
+
+  @Test
+  void heapBeyondTheLimitIsRefused() {
+    assertThatThrownBy(MemoryBudget.ofGateway(GIB, GIB, 64 * MIB)::requireWithinLimit)
+        .hasMessageContainingAll("at least 1232 MiB", "lower -Xmx");
+  }
+
+  @Test
+  void nodesAndTheirGatewayTogetherStayWithinTheirProcess() {
+    for (int nodes : new int[] {1, 3}) {
+      for (long limit = 512 * MIB; limit <= 64 * GIB; limit += 256 * MIB) {
+        MemoryBudget process = MemoryBudget.ofNodesAndGateway(nodes, limit).requireWithinLimit();
+        MemoryBudget node = process.nodePart(nodes);
+
+        assertThat(nodes * node.heap() + process.gatewayPart().heap())
+            .isLessThanOrEqualTo(process.heap());
+        assertThat(nodes * node.blockCache()).isLessThanOrEqualTo(process.blockCache());
+        assertThat(nodes * node.writeBuffers()).isLessThanOrEqualTo(process.writeBuffers());
       }
     }
   }

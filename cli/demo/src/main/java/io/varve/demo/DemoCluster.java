@@ -1,9 +1,11 @@
 package io.varve.demo;
 
 import io.varve.config.HostAndPort;
+import io.varve.config.MemoryBudget;
 import io.varve.demo.theatre.Theatres;
 import io.varve.gateway.Gateway;
 import io.varve.gateway.GatewayConfig;
+import io.varve.gateway.GatewayHeap;
 import io.varve.gateway.endpoints.Diagnosis;
 import io.varve.http.AdminOptions;
 import io.varve.node.NodeConfig;
@@ -40,15 +42,18 @@ public final class DemoCluster implements AutoCloseable {
   private final DemoDirectory directory;
   private final DemoPorts ports;
   private final Duration drain;
+  private final MemoryBudget memory;
   private final @Nullable VarveNode[] nodes = new VarveNode[DemoPorts.NODES];
   private @Nullable Gateway gateway;
   private @Nullable Theatres theatres;
   private boolean closed;
 
-  private DemoCluster(DemoDirectory directory, DemoPorts ports, Duration drain) {
+  private DemoCluster(
+      DemoDirectory directory, DemoPorts ports, Duration drain, MemoryBudget memory) {
     this.directory = directory;
     this.ports = ports;
     this.drain = drain;
+    this.memory = memory;
   }
 
   /**
@@ -59,6 +64,7 @@ public final class DemoCluster implements AutoCloseable {
    * @param otherwise the ports if none are requested or saved
    * @param fresh whether to delete earlier data first
    * @param drain grace period for in-flight calls when a node stops
+   * @param memory the budget that the nodes and the gateway share
    * @throws DemoException if another process uses the directory or a port
    */
   public static DemoCluster start(
@@ -66,7 +72,8 @@ public final class DemoCluster implements AutoCloseable {
       Optional<DemoPorts> wanted,
       Supplier<DemoPorts> otherwise,
       boolean fresh,
-      Duration drain) {
+      Duration drain,
+      MemoryBudget memory) {
     DemoDirectory directory = DemoDirectory.take(path);
     try {
       if (fresh) {
@@ -83,7 +90,7 @@ public final class DemoCluster implements AutoCloseable {
                 + ports.base()
                 + ")");
       }
-      DemoCluster cluster = new DemoCluster(directory, ports, drain);
+      DemoCluster cluster = new DemoCluster(directory, ports, drain, memory);
       try {
         cluster.startAll();
         return cluster;
@@ -140,7 +147,9 @@ public final class DemoCluster implements AutoCloseable {
       if (closed) {
         throw new IllegalStateException("the cluster was closed");
       }
-      gateway = Gateway.start(config, diagnosis.apply(config));
+      gateway =
+          Gateway.start(
+              GatewayHeap.withDefaultSizes(config, memory.gatewayPart()), diagnosis.apply(config));
     }
   }
 
@@ -251,7 +260,12 @@ public final class DemoCluster implements AutoCloseable {
   }
 
   private NodeConfig config(int node) {
-    return NodeConfig.of(DemoDirectory.nodeId(node), directory.node(node), members()).toBuilder()
+    return NodeConfig.of(
+            DemoDirectory.nodeId(node),
+            directory.node(node),
+            members(),
+            memory.nodePart(DemoPorts.NODES))
+        .toBuilder()
         .api(ApiOptions.builder().drain(drain).build())
         .admin(AdminOptions.builder().listen(HostAndPort.parse(ports.adminAddress(node))).build())
         .build();

@@ -1,7 +1,6 @@
 package io.varve.demo;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.OptionalInt;
@@ -67,7 +66,7 @@ public record DemoPorts(int base) {
   }
 
   public OptionalInt firstInUse() {
-    return IntStream.range(base, base + COUNT).filter(DemoPorts::inUse).findFirst();
+    return IntStream.range(base, base + COUNT).filter(port -> inUse(LOOPBACK, port)).findFirst();
   }
 
   public String clientAddress(int node) {
@@ -115,13 +114,13 @@ public record DemoPorts(int base) {
     return IntStream.range(0, NODES).mapToObj(address).collect(Collectors.joining(","));
   }
 
-  private static boolean inUse(int port) {
+  static boolean inUse(String host, int port) {
     // Bind without listening: a child process started meanwhile would inherit the socket and hold
     // the port.
     try (Socket socket = new Socket()) {
       // Ignore connections of an earlier run in TIME_WAIT.
       socket.setReuseAddress(true);
-      socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+      socket.bind(new InetSocketAddress(host, port));
       return false;
     } catch (IOException e) {
       return true;

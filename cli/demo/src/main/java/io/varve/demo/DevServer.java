@@ -1,8 +1,10 @@
 package io.varve.demo;
 
 import io.varve.config.HostAndPort;
+import io.varve.config.MemoryBudget;
 import io.varve.gateway.Gateway;
 import io.varve.gateway.GatewayConfig;
+import io.varve.gateway.GatewayHeap;
 import io.varve.gateway.endpoints.Diagnosis;
 import io.varve.gateway.identity.Grants;
 import io.varve.http.AdminOptions;
@@ -16,7 +18,9 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
@@ -25,14 +29,55 @@ import java.util.function.Function;
  */
 public final class DevServer implements AutoCloseable {
 
-  /** The ports of the gRPC API, of Raft, of the node's metrics and probes, and of the gateway. */
-  public record Ports(int grpc, int raft, int admin, int http) {
+  /**
+   * The server's ports.
+   *
+   * @param grpc the node's API. Raft and the admin port follow it
+   * @param http the gateway
+   */
+  public record Ports(int grpc, int http) {
+    private static final int MAX = 65_535;
+
     /**
      * A node's ports in the container image, and the demo's gateway port. Commands in the container
      * find both by default.
      */
-    public static final Ports STANDARD =
-        new Ports(4520, 4521, 4522, DemoPorts.defaults().httpPort());
+    public static final Ports STANDARD = new Ports(4520, DemoPorts.defaults().httpPort());
+
+    public Ports {
+      if (grpc < 1 || grpc > MAX - 2) {
+        throw new IllegalArgumentException("--grpc-port must be 1 to " + (MAX - 2) + ": " + grpc);
+      }
+      if (http < 1 || http > MAX || (http >= grpc && http <= grpc + 2)) {
+        throw new IllegalArgumentException(
+            "--http-port must be 1 to %d, and none of the node's ports %d to %d: %d"
+                .formatted(MAX, grpc, grpc + 2, http));
+      }
+    }
+
+    int raft() {
+      return grpc + 1;
+    }
+
+    public int admin() {
+      return grpc + 2;
+    }
+
+    private void requireFree(String host) {
+      String node = "--grpc-port (the node needs that port and the next two)";
+      requireFree(host, grpc, node);
+      requireFree(LOOPBACK, raft(), node);
+      requireFree(host, admin(), node);
+      requireFree(host, http, "--http-port");
+    }
+
+    private static void requireFree(String host, int port, String flag) {
+      if (DemoPorts.inUse(host, port)) {
+        throw new DemoException(
+            "port %d is in use; stop the process that uses it, or choose another with %s"
+                .formatted(port, flag));
+      }
+    }
   }
 
   private static final String NODE = "dev";
@@ -53,6 +98,7 @@ public final class DevServer implements AutoCloseable {
    *
    * @param host {@code 127.0.0.1}, or {@code 0.0.0.0} for all interfaces
    * @param names the host names that the HTTP ports answer to
+   * @param memory the budget that the node and the gateway share
    * @throws RuntimeException if a port or the directory is in use, or the node does not get ready
    */
   public static DevServer start(
@@ -60,12 +106,16 @@ public final class DevServer implements AutoCloseable {
       String host,
       AllowedHosts names,
       Ports ports,
+      MemoryBudget memory,
       Function<GatewayConfig, Diagnosis> diagnosis)
       throws InterruptedException {
+    ports.requireFree(host);
+    AtomicBoolean gatewayServes = new AtomicBoolean();
     MemberConfig self = new MemberConfig(NODE, local(ports.raft()), local(ports.grpc()));
     VarveNode node =
-        VarveNode.start(
-            NodeConfig.of(NODE, directory.resolve("node"), List.of(self)).toBuilder()
+        VarveNode.startBeside(
+            NodeConfig.of(NODE, directory.resolve("node"), List.of(self), memory.nodePart(1))
+                .toBuilder()
                 .listen(new HostAndPort(host, ports.grpc()))
                 .security(Security.insecure())
                 .api(ApiOptions.builder().advertise(false).build())
@@ -74,7 +124,9 @@ public final class DevServer implements AutoCloseable {
                         .listen(new HostAndPort(host, ports.admin()))
                         .allowedHosts(names)
                         .build())
-                .build());
+                .build(),
+            // A container's health check asks only the node.
+            () -> gatewayServes.get() ? Optional.empty() : Optional.of("its gateway is starting"));
     try {
       awaitReady(node);
       GatewayConfig config =
@@ -87,7 +139,11 @@ public final class DevServer implements AutoCloseable {
               .allowedOrigins(OpenGateway.origins(names))
               .admin(List.of(local(ports.admin())))
               .build();
-      return new DevServer(node, Gateway.start(config, diagnosis.apply(config)));
+      Gateway gateway =
+          Gateway.start(
+              GatewayHeap.withDefaultSizes(config, memory.gatewayPart()), diagnosis.apply(config));
+      gatewayServes.set(true);
+      return new DevServer(node, gateway);
     } catch (RuntimeException | InterruptedException e) {
       node.close();
       throw e;

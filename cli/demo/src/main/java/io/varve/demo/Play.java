@@ -22,6 +22,7 @@ import io.varve.client.internal.tools.ResultText;
 import io.varve.client.localfirst.LocalBuffer;
 import io.varve.client.localfirst.LocalEvent;
 import io.varve.client.localfirst.LocalSource;
+import io.varve.config.MemoryBudget;
 import io.varve.gateway.endpoints.Diagnosis;
 import io.varve.statemachine.snapshot.FileTrees;
 import java.io.IOException;
@@ -75,14 +76,24 @@ public final class Play {
    * @param fresh whether to delete an earlier demo's data
    * @param home the Git repository to import
    * @param orders number of orders in the generated history
+   * @param memory the budget that the nodes and the gateway share
    */
   public record Setting(
-      Optional<Path> data, Optional<DemoPorts> ports, boolean fresh, Path home, int orders) {
+      Optional<Path> data,
+      Optional<DemoPorts> ports,
+      boolean fresh,
+      Path home,
+      int orders,
+      MemoryBudget memory) {
 
     /** The demonstration as it is documented. */
     public static Setting documented(
-        Optional<Path> data, Optional<DemoPorts> ports, boolean fresh, Path home) {
-      return new Setting(data, ports, fresh, home, ShopHistory.DEMO_ORDERS);
+        Optional<Path> data,
+        Optional<DemoPorts> ports,
+        boolean fresh,
+        Path home,
+        MemoryBudget memory) {
+      return new Setting(data, ports, fresh, home, ShopHistory.DEMO_ORDERS, memory);
     }
   }
 
@@ -141,7 +152,12 @@ public final class Play {
     long begin = System.nanoTime();
     try (DemoCluster cluster =
         DemoCluster.start(
-            directory, setting.ports(), DemoPorts::free, setting.fresh(), Duration.ZERO)) {
+            directory,
+            setting.ports(),
+            DemoPorts::free,
+            setting.fresh(),
+            Duration.ZERO,
+            setting.memory())) {
       Runnable close = cluster::close;
       onStop.accept(() -> {
         close.run();

@@ -2,6 +2,7 @@ package io.varve.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.config.MemoryBudget;
 import io.varve.testing.Checkout;
 import io.varve.testing.Elections;
 import java.io.ByteArrayOutputStream;
@@ -94,7 +95,12 @@ class PlayTest {
       throws InterruptedException {
     return Play.run(
         new Play.Setting(
-            Optional.of(directory.resolve("data")), Optional.empty(), false, home, orders),
+            Optional.of(directory.resolve("data")),
+            Optional.empty(),
+            false,
+            home,
+            orders,
+            MemoryBudget.embedded()),
         new PrintStream(shown, true, StandardCharsets.UTF_8),
         json,
         stop -> {});

@@ -13,6 +13,7 @@ import io.varve.config.DurationText;
 import io.varve.node.security.AccessToken;
 import io.varve.node.security.Grant;
 import io.varve.node.security.Right;
+import io.varve.sources.SourcePrefixes;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
@@ -54,7 +55,7 @@ public final class AccessCreateCommand extends ClientCommand {
       names = "--prefix",
       paramLabel = "PREFIX",
       description =
-          "Restrict the token to sources with this prefix. May be repeated. Default: all sources.")
+          "Restrict the token to sources with this prefix, which ends in a separator. May be repeated. Default: all sources.")
   private List<String> prefixes = new ArrayList<>();
 
   @Option(
@@ -75,6 +76,16 @@ public final class AccessCreateCommand extends ClientCommand {
 
   public AccessCreateCommand(GlobalOptions globals, Console console) {
     super(globals, console);
+  }
+
+  @Override
+  protected void check() {
+    for (String prefix : prefixes) {
+      Optional<String> why = SourcePrefixes.whyOpenEnded(prefix);
+      if (why.isPresent()) {
+        throw new UsageException("--prefix: " + why.get());
+      }
+    }
   }
 
   @Override

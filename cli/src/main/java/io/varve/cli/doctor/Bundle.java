@@ -2,9 +2,10 @@ package io.varve.cli.doctor;
 
 import io.varve.client.internal.api.NodeReport;
 import io.varve.config.Overrides;
+import io.varve.files.PrivateFiles;
 import java.io.IOException;
+import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -42,7 +43,8 @@ public final class Bundle implements AutoCloseable {
   public static Bundle create(Path file) throws IOException {
     return new Bundle(
         new ZipOutputStream(
-            Files.newOutputStream(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+            Channels.newOutputStream(
+                PrivateFiles.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)),
             StandardCharsets.UTF_8));
   }
 

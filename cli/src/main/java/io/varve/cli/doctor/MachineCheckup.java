@@ -4,6 +4,7 @@ import com.sun.management.UnixOperatingSystemMXBean;
 import io.varve.config.ConfigException;
 import io.varve.config.MemoryBudget;
 import io.varve.node.memory.ProcessMemory;
+import io.varve.node.memory.ServerKind;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,6 @@ public final class MachineCheckup {
       "raise the open file limit to at least 65536: LimitNOFILE= in a systemd unit, or ulimit -n";
 
   private static final long MIN_FILES = 4_096;
-  private static final long MIN_MEMORY = 512L << 20;
 
   private MachineCheckup() {}
 
@@ -39,16 +39,13 @@ public final class MachineCheckup {
   }
 
   private static Finding memory(Map<String, String> environment) {
-    long limit;
     try {
-      limit = ProcessMemory.limit(environment);
+      long limit = ProcessMemory.limit(ServerKind.NODE, environment);
+      return Finding.ok("memory", "", "a node here would use " + MemoryBudget.ofNode(limit));
     } catch (ConfigException e) {
-      return Finding.problem("memory", "", String.valueOf(e.getMessage()), "correct the variable");
+      // No problem: this may be a gateway's or an operator's machine.
+      return Finding.warning(
+          "memory", "", String.valueOf(e.getMessage()), "see docs/configuration.md#memory");
     }
-    String seen = "a node here would use " + MemoryBudget.ofNode(limit);
-    return limit < MIN_MEMORY
-        ? Finding.warning(
-            "memory", "", seen, "give it at least 512 MiB; docs/configuration.md#memory")
-        : Finding.ok("memory", "", seen);
   }
 }

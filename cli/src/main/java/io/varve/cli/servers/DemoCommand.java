@@ -6,11 +6,13 @@ import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.UsageException;
 import io.varve.cli.doctor.ClusterDiagnosis;
+import io.varve.config.MemoryBudget;
 import io.varve.demo.DemoCluster;
 import io.varve.demo.DemoException;
 import io.varve.demo.DemoPorts;
 import io.varve.demo.Play;
 import io.varve.demo.Tenants;
+import io.varve.node.memory.ServerKind;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,17 +71,18 @@ public final class DemoCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     Optional<DemoPorts> ports = ports();
+    MemoryBudget memory = SharedMemory.claim(ServerKind.DEMO, console.environment());
     try {
-      return play ? play(ports) : serve(ports);
+      return play ? play(ports, memory) : serve(ports, memory);
     } catch (DemoException e) {
       throw CommandException.refused(e.getMessage());
     }
   }
 
-  private int serve(Optional<DemoPorts> ports) throws InterruptedException {
+  private int serve(Optional<DemoPorts> ports, MemoryBudget memory) throws InterruptedException {
     Path directory = data == null ? home().resolve(".varve").resolve("demo") : data;
     try (DemoCluster cluster =
-        DemoCluster.start(directory, ports, DemoPorts::defaults, fresh, DRAIN)) {
+        DemoCluster.start(directory, ports, DemoPorts::defaults, fresh, DRAIN, memory)) {
       console.lifetime().onStop(cluster::close);
       cluster.awaitReady(READY_LIMIT);
       Tenants.settle(cluster);
@@ -103,10 +106,10 @@ public final class DemoCommand implements Callable<Integer> {
     return ExitCode.DONE.code();
   }
 
-  private int play(Optional<DemoPorts> ports) throws InterruptedException {
+  private int play(Optional<DemoPorts> ports, MemoryBudget memory) throws InterruptedException {
     boolean held =
         Play.run(
-            Play.Setting.documented(Optional.ofNullable(data), ports, fresh, home()),
+            Play.Setting.documented(Optional.ofNullable(data), ports, fresh, home(), memory),
             console.out(),
             globals.json(),
             stop -> console.lifetime().onStop(stop));

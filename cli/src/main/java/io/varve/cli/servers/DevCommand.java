@@ -6,8 +6,10 @@ import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.UsageException;
 import io.varve.cli.doctor.ClusterDiagnosis;
+import io.varve.config.MemoryBudget;
 import io.varve.demo.DevServer;
 import io.varve.http.AllowedHosts;
+import io.varve.node.memory.ServerKind;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -22,8 +24,8 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     description = {
       "Run one node, a gateway and the console for development, without access control.",
-      "Needs no configuration, and works behind any port mapping. Serves gRPC on port 4520 and"
-          + " HTTP on 4709. Prints a line starting with 'ready' once both are serving."
+      "Needs no configuration, and works behind any port mapping. Prints a line starting with"
+          + " 'ready' once the node and the gateway are serving."
     })
 public final class DevCommand implements Callable<Integer> {
   private static final String HOST_VARIABLE = "VARVE_DEV_HOST";
@@ -41,6 +43,19 @@ public final class DevCommand implements Callable<Integer> {
       description = "Also serve HTTP requests for this host name, and its pages. May be repeated.")
   private Set<String> allowedHosts = new HashSet<>();
 
+  @Option(
+      names = "--grpc-port",
+      paramLabel = "N",
+      description =
+          "The node's gRPC port. Raft and the admin port use the next two. Default: 4520.")
+  private int grpcPort = DevServer.Ports.STANDARD.grpc();
+
+  @Option(
+      names = "--http-port",
+      paramLabel = "N",
+      description = "The port of the gateway and the console. Default: 4709.")
+  private int httpPort = DevServer.Ports.STANDARD.http();
+
   private final Console console;
 
   public DevCommand(Console console) {
@@ -54,7 +69,7 @@ public final class DevCommand implements Callable<Integer> {
       throw new UsageException(
           HOST_VARIABLE + " must be " + String.join(" or ", HOSTS) + ", not '" + host + "'");
     }
-    DevServer.Ports ports = DevServer.Ports.STANDARD;
+    DevServer.Ports ports = ports();
     try (DevServer server = start(host, ports)) {
       console.lifetime().onStop(server::close);
       console
@@ -73,10 +88,19 @@ public final class DevCommand implements Callable<Integer> {
     return ExitCode.DONE.code();
   }
 
+  private DevServer.Ports ports() {
+    try {
+      return new DevServer.Ports(grpcPort, httpPort);
+    } catch (IllegalArgumentException e) {
+      throw new UsageException(e.getMessage());
+    }
+  }
+
   private DevServer start(String host, DevServer.Ports ports) throws InterruptedException {
+    MemoryBudget memory = SharedMemory.claim(ServerKind.DEV, console.environment());
     try {
       return DevServer.start(
-          data, host, new AllowedHosts(allowedHosts), ports, ClusterDiagnosis::of);
+          data, host, new AllowedHosts(allowedHosts), ports, memory, ClusterDiagnosis::of);
     } catch (RuntimeException e) {
       throw CommandException.refused("development mode cannot start: " + CauseMessages.of(e));
     }

@@ -14,6 +14,7 @@ import io.varve.gateway.GatewayConfigFile;
 import io.varve.gateway.GatewayHeap;
 import io.varve.node.memory.MemoryReport;
 import io.varve.node.memory.ProcessMemory;
+import io.varve.node.memory.ServerKind;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +61,8 @@ public final class GatewayCommand implements Callable<Integer> {
     try {
       Overrides overrides = GatewayConfigFile.overrides().environment(console.environment());
       settings.forEach(overrides::set);
-      MemoryBudget memory = ProcessMemory.ofGateway(console.environment());
+      MemoryBudget memory =
+          ProcessMemory.of(ServerKind.GATEWAY, console.environment()).requireWithinLimit();
       GatewayConfig configured = GatewayConfigFile.load(config, overrides, memory);
       MemoryReport.log(memory);
       loaded = GatewayHeap.fit(configured, memory);

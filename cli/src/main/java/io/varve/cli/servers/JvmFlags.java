@@ -3,16 +3,19 @@ package io.varve.cli.servers;
 import io.varve.config.CacheSizes;
 import io.varve.config.ConfigException;
 import io.varve.config.MemoryBudget;
+import io.varve.demo.DemoPorts;
 import io.varve.node.memory.ProcessMemory;
+import io.varve.node.memory.ServerKind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine;
 
 /**
- * Computes the memory and collector flags of a node or gateway. They cannot be changed after
- * start-up, so the launcher first runs this program, and passes its output on.
+ * Computes the memory and collector flags of a server. They cannot be changed after start-up, so
+ * the launcher first runs this program, and passes its output on.
  */
 public final class JvmFlags {
 
@@ -31,22 +34,28 @@ public final class JvmFlags {
   /**
    * Prints the flags on one line.
    *
-   * @param args "node" or "gateway", the two parts of {@link JvmOptions}, then the launcher's own
+   * @param args the {@link ServerKind} in lower case, the two parts of {@link JvmOptions}, then the
+   *     launcher's own
    */
   public static void main(String[] args) {
     Map<String, String> environment = System.getenv();
     JvmOptions options = new JvmOptions(args[1], args[2]);
     try {
-      long limit = ProcessMemory.limit(environment);
+      ServerKind server = ServerKind.valueOf(args[0].toUpperCase(Locale.ROOT));
+      long limit = ProcessMemory.limit(server, environment);
       List<String> flags =
-          args[0].equals("gateway")
-              ? ofGateway(limit, options)
-              : ofNode(
-                  limit,
-                  options,
-                  cacheSizes(List.of(args).subList(3, args.length), environment)
-                      .filter(sizes -> !ProcessMemory.limitsVirtualMemory()),
-                  ProcessMemory.isLimited(environment));
+          switch (server) {
+            case NODE ->
+                ofNode(
+                    limit,
+                    options,
+                    cacheSizes(List.of(args).subList(3, args.length), environment)
+                        .filter(sizes -> !ProcessMemory.limitsVirtualMemory()),
+                    ProcessMemory.isLimited(environment));
+            case GATEWAY -> ofGateway(limit, options);
+            case DEV -> ofNodesAndGateway(1, limit, options);
+            case DEMO -> ofNodesAndGateway(DemoPorts.NODES, limit, options);
+          };
       System.out.println(String.join(" ", flags));
     } catch (ConfigException e) {
       System.err.println("varve: " + e.getMessage());
@@ -129,6 +138,16 @@ public final class JvmFlags {
     MemoryBudget gateway = MemoryBudget.ofGateway(limit);
     long heap = heap(gateway, options);
     return sizeFlags(Math.min(MAX_INITIAL_GATEWAY_HEAP, heap / 2), heap, gateway.direct());
+  }
+
+  static List<String> ofNodesAndGateway(int nodes, long limit, JvmOptions options) {
+    MemoryBudget shared = MemoryBudget.ofNodesAndGateway(nodes, limit);
+    List<String> flags =
+        new ArrayList<>(sizeFlags(shared.heap() / 8, shared.heap(), shared.direct()));
+    if (options.collector().isEmpty() && shared.heap() < MIN_G1_HEAP) {
+      flags.add("-XX:+UseSerialGC");
+    }
+    return flags;
   }
 
   /** The JVM refuses an initial heap above the maximum. */

@@ -5,6 +5,7 @@ import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
 import io.varve.config.CacheSizes;
+import io.varve.config.ConfigException;
 import io.varve.config.HostAndPort;
 import io.varve.config.MemoryBudget;
 import io.varve.node.NodeConfig;
@@ -12,6 +13,7 @@ import io.varve.node.NodeHeap;
 import io.varve.node.VarveNode;
 import io.varve.node.memory.MemoryReport;
 import io.varve.node.memory.ProcessMemory;
+import io.varve.node.memory.ServerKind;
 import io.varve.statemachine.StoreOptions;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
@@ -43,10 +45,8 @@ public final class NodeCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     ProcessMemory.reserveDirectForRaft();
     NodeConfig loaded = config.load(console.environment());
-    MemoryBudget memory = ProcessMemory.ofNode(console.environment());
-    StoreOptions store = loaded.raft().store();
-    MemoryReport.log(
-        memory.with(CacheSizes.ofStore(store.blockCacheBytes(), store.writeBufferBytes())));
+    MemoryBudget memory = memory(loaded);
+    MemoryReport.log(memory);
     try (VarveNode node = start(NodeHeap.fit(loaded, memory))) {
       Runnable close = node::close;
       AtomicBoolean stopped = new AtomicBoolean();
@@ -68,6 +68,22 @@ public final class NodeCommand implements Callable<Integer> {
       console.lifetime().awaitStop();
     }
     return ExitCode.DONE.code();
+  }
+
+  private MemoryBudget memory(NodeConfig loaded) {
+    StoreOptions store = loaded.raft().store();
+    // A pipe cannot be read again to tell the configured sizes from the derived ones.
+    CacheSizes sizes =
+        config
+            .cacheSizes(console.environment())
+            .orElse(CacheSizes.ofStore(store.blockCacheBytes(), store.writeBufferBytes()));
+    try {
+      return ProcessMemory.of(ServerKind.NODE, console.environment())
+          .with(sizes)
+          .requireWithinLimit();
+    } catch (ConfigException e) {
+      throw CommandException.refused(String.valueOf(e.getMessage()));
+    }
   }
 
   private static VarveNode start(NodeConfig settings) {

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
     },
     footer = {"", "Examples:", "  varve share add projects/7/ --user alice"})
 public final class ShareAddCommand extends EventsCommand {
-  @Parameters(paramLabel = "PREFIX", description = "A source prefix; end it with a separator.")
+  @Parameters(paramLabel = "PREFIX", description = "A source prefix that ends in a separator.")
   private String prefix = "";
 
   @Mixin private final HolderOptions holder = new HolderOptions();
@@ -50,12 +50,6 @@ public final class ShareAddCommand extends EventsCommand {
     Share share =
         readOnly ? holder.required().read(prefix) : holder.required().readAndAppend(prefix);
     AppendResult result = client.append(AppendRequest.builder().share(share).build());
-    if (Character.isLetterOrDigit(prefix.codePointBefore(prefix.length()))) {
-      output.remark(
-          Printable.line(
-              "Warning: %s does not end in a separator, so this share also covers sources such as %s0"
-                  .formatted(prefix, prefix)));
-    }
     if (readOnly && client.checkShare(List.of(share.holder()), prefix).access().mayAppend()) {
       throw CommandException.refused(
           "the share is read-only now, but its holder can append through a wider one: see 'varve share list'");

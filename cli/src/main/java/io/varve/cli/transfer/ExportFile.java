@@ -3,6 +3,7 @@ package io.varve.cli.transfer;
 import io.varve.cli.command.CommandException;
 import io.varve.client.internal.json.EventJson;
 import io.varve.client.internal.json.JsonSyntaxException;
+import io.varve.files.PrivateFiles;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -38,13 +39,13 @@ final class ExportFile implements Closeable {
   }
 
   /**
-   * Opens a file, or makes it.
+   * Opens a file, or creates a private one.
    *
    * @throws CommandException if the file is not an export
    */
   static ExportFile open(Path path) throws IOException {
     FileChannel file =
-        FileChannel.open(
+        PrivateFiles.open(
             path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
     try {
       long end = newlineBefore(file, file.size()) + 1;

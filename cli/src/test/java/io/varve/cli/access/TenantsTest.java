@@ -11,6 +11,7 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.varve.cli.Cli;
 import io.varve.client.AppendRequest;
 import io.varve.client.ErasureNotice;
 import io.varve.client.Erasures;
@@ -158,6 +159,15 @@ class TenantsTest {
   }
 
   @Test
+  void tokenPrefixNeedsASeparator() {
+    Cli.Result refused =
+        new Cli().run("access create open --rights read --prefix invoices".split(" ", -1));
+
+    assertThat(refused.exit()).isEqualTo(2);
+    assertThat(refused.err()).contains("'invoices0'", "'invoices/'");
+  }
+
+  @Test
   void timersNeedTheRightsOfTheirSource() throws IOException {
     cluster.administer("log create timed");
     try (VarveClient client =
@@ -188,7 +198,7 @@ class TenantsTest {
   void indexesNeedTheirRightToChangeAndAllSourcesToList() throws IOException {
     try (VarveClient service = clientWithNewToken("searcher --rights read,append --log " + MINE);
         VarveClient narrow =
-            clientWithNewToken("narrow-searcher --rights read --prefix own --log " + MINE)) {
+            clientWithNewToken("narrow-searcher --rights read --prefix own/ --log " + MINE)) {
       VarveClient log = service.log(MINE);
       assertThat(log.indexes().list()).hasSize(1);
       assertThatThrownBy(() -> log.indexes().create(Index.eventId("other")))

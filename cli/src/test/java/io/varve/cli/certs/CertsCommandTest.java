@@ -68,7 +68,10 @@ class CertsCommandTest {
         .containsExactly("a.example:4521", "192.0.2.2:4521", "[2001:db8::3]:4521");
 
     GatewayConfig gateway =
-        GatewayConfigFile.load(installed(Files.readString(secrets.resolve("gateway.yaml"))), GatewayConfigFile.overrides(), MemoryBudget.embedded());
+        GatewayConfigFile.load(
+            installed(Files.readString(secrets.resolve("gateway.yaml"))),
+            GatewayConfigFile.overrides(),
+            MemoryBudget.embedded());
     String administrator =
         SecuredNodes.variables(secrets.resolve("administrator.sh")).get("VARVE_TOKEN");
     for (String token : List.of(administrator, gateway.clusterToken().orElseThrow())) {

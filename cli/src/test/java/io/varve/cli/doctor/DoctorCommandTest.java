@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -186,6 +187,7 @@ class DoctorCommandTest {
     Path file = directory.resolve("bundle-" + System.nanoTime() + ".zip");
     Cli.Result result = cli.run("doctor", "--config", config, "--bundle", file.toString());
     assertThat(result.exit()).as(result.out()).isEqualTo(exit);
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file))).endsWith("---");
     Map<String, String> entries = new TreeMap<>();
     try (ZipFile zip = new ZipFile(file.toFile())) {
       for (ZipEntry entry : zip.stream().toList()) {

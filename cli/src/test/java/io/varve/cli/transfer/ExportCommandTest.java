@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
@@ -48,6 +49,16 @@ class ExportCommandTest {
     assertThat(ownPayloads(result)).containsExactly("1", "2", "3");
     assertThat(cli.run("export", "-").json().get(0).get("position").asLong()).isEqualTo(1);
     assertThat(cli.run("export", "--from", "999999999").out()).isEmpty();
+  }
+
+  @Test
+  void otherUsersHaveNoAccessToAnExport() throws IOException {
+    Path file = directory.resolve("private.jsonl");
+
+    cli.run("export", "--json", file.toString()).done();
+
+    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+        .matches("rw-.{3}---");
   }
 
   @Test

@@ -12,8 +12,8 @@ import java.util.Objects;
  * <p>Return it from a command, or add it to an {@link AppendRequest}.
  *
  * @param holder who gets or loses the access
- * @param prefix 1 to 512 bytes, matched literally, so end it with a separator. Gateways ignore it
- *     unless it begins with one of their {@code identity.shareable} prefixes
+ * @param prefix 1 to 512 bytes, ending in a separator such as {@code /}. Gateways ignore it unless
+ *     it begins with one of their {@code identity.shareable} prefixes
  * @param access {@link Access#NONE} withdraws the share of exactly this prefix, if there is one
  */
 public record Share(Holder holder, String prefix, Access access) {

@@ -176,10 +176,7 @@ class DevContainerIT {
   void commandsInTheContainerReachTheGatewayAndTheHostsFiles(@TempDir Path directory)
       throws Exception {
     String container = run("");
-    Eventually.holds(
-        "the start",
-        Duration.ofMinutes(3),
-        () -> Engine.docker("logs", container).contains("ready grpc="));
+    Engine.awaitHealth(container, "healthy");
     Files.writeString(directory.resolve("events.jsonl"), "{\"source\":\"a\",\"type\":\"Piped\"}\n");
 
     String commands = snippet("development-exec").replace("varve varve", container + " varve");
@@ -196,7 +193,7 @@ class DevContainerIT {
     containers.add(name);
     String command =
         snippet("development-container")
-            .replace("--rm --name varve", "--detach --name " + name)
+            .replace("--rm --name varve", "--detach --memory 512m --name " + name)
             .replace(":4700:", ":" + grpcPort + ":")
             .replace("1:4709:", "1::")
             .replace(" varve dev", " " + IMAGE + " dev");

@@ -262,7 +262,7 @@ class LauncherTest {
 
     List<String> lines = run("demo").lines();
 
-    assertThat(lines.indexOf("-Xmx7g")).isGreaterThan(lines.indexOf("-Xmx2g")).isPositive();
+    assertThat(lines.indexOf("-Xmx7g")).isGreaterThan(lines.indexOf("-Xmxdemom")).isPositive();
     assertThat(lines).contains("-Dx=y");
   }
 
@@ -270,9 +270,10 @@ class LauncherTest {
   void heapSizeAndLogLevelDependOnCommand() throws Exception {
     assertThat(run("--json", "head", "--target", "demo").lines()).contains("-Xmx256m");
     assertThat(run("demo").lines())
-        .contains("-Xmx2g")
+        .contains("-Xmxdemom")
         .noneMatch(flag -> flag.startsWith("-Dvarve.log.level"));
-    assertThat(run("demo", "--play").lines()).contains("-Xmx2g", "-Dvarve.log.level=ERROR");
+    assertThat(run("demo", "--play").lines()).contains("-Xmxdemom", "-Dvarve.log.level=ERROR");
+    assertThat(run("dev").lines()).contains("-Xmxdevm");
     assertThat(run("node", "--config", "x").lines())
         .contains("-Xmxnodem", "-Dvarve.log.level=INFO");
     assertThat(run("gateway", "--config", "x").lines()).contains("-Xmxgatewaym");

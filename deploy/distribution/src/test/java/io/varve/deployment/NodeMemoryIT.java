@@ -2,6 +2,10 @@ package io.varve.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.varve.client.AppendRequest;
+import io.varve.client.NewEvent;
+import io.varve.client.ReadOptions;
+import io.varve.client.VarveClient;
 import io.varve.testing.Checkout;
 import io.varve.testing.Eventually;
 import io.varve.testing.Manual;
@@ -10,6 +14,7 @@ import io.varve.testing.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,7 +59,7 @@ class NodeMemoryIT {
       assertThat(Files.readString(output))
           .contains(
               "of 4096 MiB: heap " + heap + ",", "block cache " + blockCache + ",", "\nready");
-      assertThat(residentMib(node) > heap).as("heap is resident").isEqualTo(heapIsResident);
+      assertThat(mib(node, "VmRSS") > heap).as("heap is resident").isEqualTo(heapIsResident);
       assertThat(Files.readString(Path.of("/proc/" + node.pid() + "/cmdline")).contains("-Xmn24m"))
           .as("the launcher tunes the collector")
           .isEqualTo(!shellCommand.endsWith("GC"));
@@ -82,6 +87,52 @@ class NodeMemoryIT {
               "\nready");
     } finally {
       node.destroyForcibly().waitFor();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', 511MiB, a node needs at least 512 MiB of memory",
+    "'tuning: {blockCacheBytes: 1GiB}', 512MiB, the configured sizes need at least 2624 MiB"
+  })
+  void nodeRefusesMemoryThatCannotWork(
+      String setting, String memory, String message, @TempDir Path directory) throws Exception {
+    Path output = directory.resolve("output");
+    Process node = start(setting, "export VARVE_MEMORY=" + memory, output);
+    try {
+      Eventually.holds(() -> !node.isAlive() || Files.readString(output).contains("\nready"));
+      assertThat(output).content().contains(message);
+      assertThat(node.waitFor()).isEqualTo(1);
+    } finally {
+      node.destroyForcibly().waitFor();
+    }
+  }
+
+  @Test
+  void developmentModeStaysWithinItsMinimum(@TempDir Path directory) throws Exception {
+    Path output = directory.resolve("output");
+    int port = Ports.reserveRange(4);
+    ProcessBuilder builder =
+        new ProcessBuilder(LAUNCHER, "dev", "--grpc-port=" + port, "--http-port=" + (port + 3))
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(output.toFile());
+    builder.environment().put("VARVE_MEMORY", "512MiB");
+    Process dev = builder.start();
+    try (VarveClient client = VarveClient.builder().target("127.0.0.1:" + port).build()) {
+      Eventually.holds(() -> !dev.isAlive() || Files.readString(output).contains("\nready"));
+      String data = "\"" + "some words ".repeat(90) + "\"";
+      for (int source = 0; source < 2_000; source++) {
+        NewEvent event = NewEvent.builder("order/" + source, "Changed").data(data).build();
+        client.append(AppendRequest.of(Collections.nCopies(100, event), List.of())).orThrow();
+        assertThat(mib(dev, "RssAnon")).isLessThan(512);
+      }
+      for (int source = 0; source < 2_000; source++) {
+        assertThat(client.read(ReadOptions.ofSource("order/" + source)).stream()).hasSize(100);
+        assertThat(mib(dev, "RssAnon")).isLessThan(512);
+      }
+    } finally {
+      dev.destroyForcibly().waitFor();
     }
   }
 
@@ -131,8 +182,8 @@ class NodeMemoryIT {
     }
   }
 
-  private static long residentMib(Process process) throws IOException {
+  private static long mib(Process process, String field) throws IOException {
     String status = Files.readString(Path.of("/proc/" + process.pid() + "/status"));
-    return Long.parseLong(status.replaceFirst("(?s).*VmRSS:\\s*(\\d+).*", "$1")) >> 10;
+    return Long.parseLong(status.replaceFirst("(?s).*" + field + ":\\s*(\\d+).*", "$1")) >> 10;
   }
 }

@@ -1,5 +1,6 @@
 package io.varve.gateway.identity;
 
+import io.varve.sources.SourcePrefixes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,7 @@ public record ClaimPrefixes(List<String> templates) {
                 + "' has an invalid placeholder: use {client}, or {sub}, {claim:NAME} or"
                 + " {path:NAME} followed by a separator, as in users/{sub}/");
       }
+      SourcePrefixes.requireSeparator(template);
     }
   }
 

@@ -51,11 +51,18 @@ final class ClientAdministration {
         .thenCompose(text -> {
           Grants grants = valid(Bodies.BODY, () -> IdentityRecords.grants(StrictJson.parse(text)));
           return change(
-              exchange,
-              by,
-              IdentityRecords.GRANTS_CHANGED,
-              record -> valid("clientId", () -> record.withGrants(grants)));
+              exchange, by, IdentityRecords.GRANTS_CHANGED, record -> withGrants(record, grants));
         });
+  }
+
+  private static ClientRecord withGrants(ClientRecord record, Grants grants) {
+    try {
+      return record.withGrants(grants);
+    } catch (IdentityFormatException e) {
+      throw ProblemException.invalid(e.field(), String.valueOf(e.getMessage()));
+    } catch (RevokedClientException e) {
+      throw ProblemException.invalid("clientId", String.valueOf(e.getMessage()));
+    }
   }
 
   private CompletableFuture<HttpResponse> revokeUser(Exchange exchange, String by) {

@@ -1,8 +1,11 @@
 package io.varve.gateway.identity;
 
+import io.varve.sources.SourcePrefixes;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * A client's record in the log. Immutable.
@@ -75,35 +78,72 @@ public record ClientRecord(
     return new ClientRecord(clientId, true, key, grants, name, registered, generation + 1, user);
   }
 
-  /** Returns an active copy with the given key. */
+  /**
+   * Returns a copy with the given key.
+   *
+   * @throws RevokedClientException if the client is revoked
+   */
   public ClientRecord register(ClientKey key) {
+    requireActive();
     return new ClientRecord(
         clientId, false, Optional.of(key), grants, name, registered, generation, user);
   }
 
   /** Returns an active copy. */
-  ClientRecord admit() {
+  public ClientRecord readmit() {
     return new ClientRecord(clientId, false, key, grants, name, registered, generation, user);
   }
 
   /**
    * Returns a copy with explicit grants.
    *
-   * @throws IdentityFormatException if this is a user's device, whose next login would replace them
+   * @throws RevokedClientException if the client is revoked
+   * @throws IdentityFormatException if it is a user's device, whose next login would replace them,
+   *     or if a new prefix lacks a separator
    */
   public ClientRecord withGrants(Grants grants) {
+    requireActive();
     if (user.isPresent()) {
       throw new IdentityFormatException(
           "clientId",
           "cannot set the grants of a user's device: they come from the login's claims. Change the"
               + " claims at the login provider, or revoke the user with 'varve token revoke --user'");
     }
+    requireSeparators(grants, "read", Grants::read);
+    requireSeparators(grants, "append", Grants::append);
     return new ClientRecord(
         clientId, revoked, key, Optional.of(grants), name, registered, generation, user);
   }
 
-  /** Returns a copy with the given name. */
+  /** Exempts the prefixes that the client already has, so that its other grants can change. */
+  private void requireSeparators(
+      Grants next, String field, Function<Grants, List<String>> prefixes) {
+    List<String> stored =
+        grants
+            .filter(old -> old.usableLogs().containsAll(next.usableLogs()))
+            .map(prefixes)
+            .orElse(List.of());
+    for (String prefix : prefixes.apply(next)) {
+      Optional<String> why = SourcePrefixes.whyOpenEnded(prefix);
+      if (why.isPresent() && !stored.contains(prefix)) {
+        throw new IdentityFormatException(field, why.get());
+      }
+    }
+  }
+
+  private void requireActive() {
+    if (revoked) {
+      throw new RevokedClientException(clientId);
+    }
+  }
+
+  /**
+   * Returns a copy with the given name.
+   *
+   * @throws RevokedClientException if the client is revoked
+   */
   public ClientRecord withName(String name) {
+    requireActive();
     return new ClientRecord(clientId, revoked, key, grants, name, registered, generation, user);
   }
 

@@ -3,6 +3,7 @@ package io.varve.gateway.identity;
 import com.google.auto.value.AutoBuilder;
 import io.varve.sources.LogNames;
 import io.varve.sources.ShareRecords;
+import io.varve.sources.SourcePrefixes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -180,6 +181,7 @@ public record IdentityOptions(
     if (why.isPresent()) {
       throw new IllegalArgumentException(why.get() + ": '" + prefix + "'");
     }
+    SourcePrefixes.requireSeparator(prefix);
   }
 
   private static void requireApart(List<Issuer> issuers) {

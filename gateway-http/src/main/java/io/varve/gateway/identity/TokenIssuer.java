@@ -257,9 +257,9 @@ final class TokenIssuer {
           Instant now = now();
           Instant maxExpiry = now.plus(options.tokenLifetime());
           ClientRecord before = admit(exchange.key, exchange.login, page, now);
-          ClientRecord record = exchange.login.map(before::loggedIn).orElse(before);
-          boolean changed =
-              !record.user().equals(before.user()) || !record.grants().equals(before.grants());
+          ClientRecord keyed = before.register(exchange.key);
+          ClientRecord record = exchange.login.map(keyed::loggedIn).orElse(keyed);
+          boolean changed = !record.equals(before);
           List<NewEvent> events = new ArrayList<>();
           // The token id is random, so a replay has different events and is not taken for a
           // retry.
@@ -333,6 +333,7 @@ final class TokenIssuer {
 
   private ClientRecord admit(ClientKey key, Optional<Login> login, LatestPage page, Instant now) {
     IdentityState fact = IdentityState.of(IdentityRecords.clientKey(key.clientId()), page);
+    Optional<ClientRecord> stored = Optional.empty();
     if (fact instanceof IdentityState.Client known) {
       if (known.record().revoked()) {
         throw TokenAuthenticator.revoked(key.clientId());
@@ -341,7 +342,11 @@ final class TokenIssuer {
       if (user.isPresent() && !user.equals(login.map(Login::user))) {
         throw ofAnotherUser(key.clientId());
       }
-      return known.record();
+      // A client that was revoked before it registered is not registered by its readmission.
+      if (known.record().key().isPresent()) {
+        return known.record();
+      }
+      stored = Optional.of(known.record());
     }
     if (fact instanceof IdentityState.Unreadable unreadable) {
       throw TokenAuthenticator.unreadable(unreadable);
@@ -354,7 +359,7 @@ final class TokenIssuer {
                   + key.clientId()
                   + "' is not registered, and self-registration is disabled"));
     }
-    return ClientRecord.registered(key, now);
+    return stored.orElseGet(() -> ClientRecord.registered(key, now));
   }
 
   /** The client's buffer holds its owner's events, which must not be attributed to another user. */

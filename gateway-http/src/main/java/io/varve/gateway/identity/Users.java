@@ -78,7 +78,7 @@ public final class Users {
    * @return the number of devices readmitted
    * @throws IdentityFormatException if the user id is invalid
    */
-  public int admit(String user) {
+  public int readmit(String user) {
     client
         .append(record(user, IdentityRecords.CLIENT_REGISTERED).tombstone(true).build())
         .orThrow();
@@ -119,7 +119,7 @@ public final class Users {
         .filter(event -> event.metadata().equals(WITH_USER))
         .map(event ->
             IdentityRecords.event(
-                IdentityRecords.CLIENT_REGISTERED, IdentityRecords.client(event).admit()));
+                IdentityRecords.CLIENT_REGISTERED, IdentityRecords.client(event).readmit()));
   }
 
   /** Scans all client records, since they are not indexed by user. */

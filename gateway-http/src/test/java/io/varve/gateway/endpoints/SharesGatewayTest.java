@@ -175,7 +175,7 @@ class SharesGatewayTest {
         log,
         user.readAndAppend(project),
         user.readAndAppend("secret/"),
-        user.readAndAppend("proj"));
+        user.readAndAppend("proj/"));
     append(log.log("theirs"), user.read(project));
 
     assertThat(Stream.of("secret/", "projects/", project + "&log=mine").map(this::read))
@@ -213,7 +213,8 @@ class SharesGatewayTest {
     append(
         log,
         IntStream.rangeClosed(0, 2_100)
-            .mapToObj(i -> i < 2_100 ? Share.with("busy").read("p/" + i) : user.withdraw(project))
+            .mapToObj(
+                i -> i < 2_100 ? Share.with("busy").read("p/" + i + "/") : user.withdraw(project))
             .toArray(Share[]::new));
     assertThat(http.get("/v1/grants").json().path("shares")).isEmpty();
   }
@@ -324,6 +325,9 @@ class SharesGatewayTest {
     assertThat(http.post(change + project, "").status()).isEqualTo(403);
     assertThat(http.get("/v1/shares").status()).isEqualTo(403);
     assertThat(operator.post(change + "secret/", "").text()).contains("identity.shareable");
+    Http.Answer openEnded = operator.post(change + "projects/7", "");
+    assertThat(openEnded.status()).isEqualTo(400);
+    assertThat(openEnded.text()).contains("projects/70");
     assertThat(operator.post(change + project, "").status()).isEqualTo(200);
     assertThat(operator.get("/v1/shares?under=" + project).json().findValuesAsString("user"))
         .containsExactly(user.id());

@@ -73,6 +73,8 @@ class WholeGatewayOpenApiTest {
       assertThat(client.post(grant, "{\"read\":[\"mine/\"],\"append\":[]}").status())
           .isEqualTo(204);
       assertThat(client.post(grant, "{\"read\":[\"\"]}").status()).isEqualTo(400);
+      assertThat(client.post(grant, "{\"read\":[\"mine/7\"],\"append\":[]}").text())
+          .contains("mine/70");
       assertThat(client.post("/v1/identity/revoke?clientId=nobody", "").status()).isEqualTo(400);
       // The log identity does not match, so the stream sends a reset and ends.
       Http.Answer reset =

@@ -23,6 +23,13 @@ class ClaimPrefixesTest {
     assertThat(PREFIXES.of(Map.of("sub", "u"), why -> {})).isEmpty();
   }
 
+  @Test
+  void templateEndsInASeparatorOrAClientId() {
+    assertThatThrownBy(() -> new ClaimPrefixes(List.of("users/{sub}/notes")))
+        .hasMessageContaining("end it with a separator");
+    assertThat(new ClaimPrefixes(List.of("*", "users/{sub}/{client}")).templates()).hasSize(2);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"users/{sub}", "users/{sub}x", "{sub}{claim:a}/", "users/{user}/"})
   void unknownOrUnseparatedPlaceholderIsRejected(String template) {

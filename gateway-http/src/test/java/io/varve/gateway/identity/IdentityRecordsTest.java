@@ -23,8 +23,8 @@ class IdentityRecordsTest {
         List.of(
             client,
             client.revoke(),
-            client.revoke().register(device.clientKey()).withName("Kasse 3 \"links\""),
-            client.withGrants(new Grants(List.of("*"), List.of("a/{client}/", "\u00e4"))),
+            client.revoke().readmit().withName("Kasse 3 \"links\""),
+            client.withGrants(new Grants(List.of("*"), List.of("a/{client}/", "\u00e4/"))),
             ClientRecord.revoked(device.clientId(), NOW))) {
       NewEvent event = IdentityRecords.event(IdentityRecords.GRANTS_CHANGED, record);
 

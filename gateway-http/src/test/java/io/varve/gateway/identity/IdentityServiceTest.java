@@ -653,7 +653,7 @@ class IdentityServiceTest {
   }
 
   @Test
-  void revokedClientsTokensStayInvalidAfterReregistration() {
+  void revokedClientsTokensStayInvalidAfterReadmission() {
     String token = one.token(device);
     assertThat(other.who(token).status()).isEqualTo(200);
     ClientRecord record = record();
@@ -665,11 +665,25 @@ class IdentityServiceTest {
     String challenge = one.challenge(device);
     nothingIsAppendedBy(() -> one.exchange(device, challenge), "403 CLIENT_REVOKED", "");
 
-    change(IdentityRecords.CLIENT_REGISTERED, record().register(device.clientKey()));
+    change(IdentityRecords.CLIENT_REGISTERED, record().readmit());
 
     Eventually.holds(() -> one.who(token).status() == 401);
     assertThat(one.who(token).detail()).contains("before its client was revoked");
     assertThat(one.who(one.token(device)).status()).isEqualTo(200);
+  }
+
+  @Test
+  void readmissionDoesNotRegisterAClientThatWasRevokedUnregistered() {
+    IdentityFixture closed = gateway(IdentityOptions.keys(keys));
+    change(
+        IdentityRecords.CLIENT_REGISTERED,
+        ClientRecord.revoked(device.clientId(), CLOCK.instant()).readmit());
+
+    String challenge = closed.challenge(device);
+    nothingIsAppendedBy(() -> closed.exchange(device, challenge), "403 CLIENT_UNKNOWN", "");
+
+    assertThat(one.who(one.token(device)).status()).as("self-registration").isEqualTo(200);
+    assertThat(record().key()).contains(device.clientKey());
   }
 
   @Test

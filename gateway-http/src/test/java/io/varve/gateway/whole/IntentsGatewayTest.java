@@ -169,7 +169,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
 
   @Test
   void verdictGivesAShareThatItsDeviceUsesAtOnce() {
-    String box = fresh("box/");
+    String box = fresh("box/") + "/";
     try (var _ = rent(box);
         LocalBuffer buffer = open("tenant")) {
       LocalSource<?> denied = buffer.source(box);
@@ -187,7 +187,7 @@ class IntentsGatewayTest extends WholeGatewayTest {
 
   @Test
   void eventsBehindAnIntentWaitForItsVerdict() {
-    String box = fresh("box/");
+    String box = fresh("box/") + "/";
     try (LocalBuffer buffer = open("founder")) {
       buffer.simulateOffline(true);
       buffer.intend(request("hall/1", "1A"));

@@ -348,10 +348,7 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
     assertThat(colours(source)).isEqualTo(Map.of("1", "\"red\"", "2", "\"blue\""));
     assertThat(committedSequences(buffer)).containsExactly(1L);
 
-    change(
-        buffer,
-        IdentityRecords.CLIENT_REGISTERED,
-        record -> record.register(record.key().orElseThrow()));
+    change(buffer, IdentityRecords.CLIENT_REGISTERED, ClientRecord::readmit);
     awaitCommitted(buffer);
 
     assertThat(committedSequences(buffer)).containsExactly(1L, 2L);
@@ -393,7 +390,7 @@ class LocalBufferGatewayTest extends WholeGatewayTest {
 
   @Test
   void withdrawalDeletesTheCopyAndANewShareRestoresIt() {
-    name = fresh("projects/");
+    name = fresh("projects/") + "/";
     LocalBuffer buffer = open(startSharing());
     Share.Holder device = Share.withClient(buffer.clientId());
     share(device.read(name));

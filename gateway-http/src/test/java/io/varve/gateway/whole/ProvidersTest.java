@@ -389,7 +389,7 @@ class ProvidersTest extends WholeGatewayTest {
             () -> log.append(IdentityRecords.event(IdentityRecords.CLIENT_REGISTERED, registered)))
         .isInstanceOf(PermissionDeniedException.class);
 
-    assertThat(new Users(log).admit("own:eve")).isEqualTo(1);
+    assertThat(new Users(log).readmit("own:eve")).isEqualTo(1);
 
     Eventually.holds(() -> ways.get(0).get("/v1/head").status() == 200);
     token(trusting.as(login), phone);

@@ -18,16 +18,9 @@ public final class MemoryReport {
 
   private MemoryReport() {}
 
-  /**
-   * Logs the budget on one line, as a warning if it exceeds the limit. Then warns of JVM options
-   * that have no effect on it.
-   */
+  /** Logs the budget on one line. Then warns of JVM options that have no effect on it. */
   public static void log(MemoryBudget budget) {
-    if (budget.peak() > budget.limit()) {
-      LOG.warn("Memory: this process may exceed the available memory and be killed: {}", budget);
-    } else {
-      LOG.info("Memory: {}", budget);
-    }
+    LOG.info("Memory: {}", budget);
     warnOfIgnored(ManagementFactory.getRuntimeMXBean().getInputArguments());
   }
 

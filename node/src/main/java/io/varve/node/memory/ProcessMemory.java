@@ -28,7 +28,6 @@ public final class ProcessMemory {
   private static final Pattern ULIMIT = Pattern.compile("Max (address space|data size) +\\d");
   private static final Pattern MEM_TOTAL = Pattern.compile("MemTotal: +(\\d+) kB");
 
-  private static final long MIN_BYTES = 256L << 20;
   private static final long MAX_RAFT_RESERVE = 96L << 20;
 
   private ProcessMemory() {}
@@ -36,24 +35,38 @@ public final class ProcessMemory {
   /**
    * Returns the container's or machine's memory in bytes, or {@link #VARIABLE} if that is less.
    *
-   * @throws ConfigException if the variable is invalid
+   * @throws ConfigException if the variable is invalid, or the memory is too small for the server
    */
-  public static long limit(Map<String, String> environment) {
+  public static long limit(ServerKind server, Map<String, String> environment) {
+    return limit(server, environment, available());
+  }
+
+  static long limit(ServerKind server, Map<String, String> environment, long available) {
+    long limit = Math.min(available, wanted(environment));
+    if (limit < server.minBytes()) {
+      throw new ConfigException(
+          "%s needs at least %d MiB of memory, but %s"
+              .formatted(
+                  server.subject(),
+                  server.minBytes() >> 20,
+                  available < server.minBytes()
+                      ? "its container or machine has "
+                          + (available >> 20)
+                          + " MiB: raise that limit"
+                      : VARIABLE + " is " + environment.get(VARIABLE) + ": raise it"));
+    }
+    return limit;
+  }
+
+  private static long wanted(Map<String, String> environment) {
     String text = environment.getOrDefault(VARIABLE, "").strip();
     if (text.isEmpty()) {
-      return available();
+      return Long.MAX_VALUE;
     }
-    long bytes = ByteSize.parse(text).orElse(0);
-    if (bytes < MIN_BYTES) {
-      throw new ConfigException(
-          VARIABLE
-              + ": must be a number of bytes, at least "
-              + ByteSize.text(MIN_BYTES)
-              + ", such as 2GiB, not '"
-              + text
-              + "'");
-    }
-    return Math.min(available(), bytes);
+    return ByteSize.parse(text)
+        .orElseThrow(() ->
+            new ConfigException(
+                VARIABLE + ": must be a number of bytes, such as 2GiB, not '" + text + "'"));
   }
 
   /** Whether {@link #VARIABLE} is set or a container has a memory limit. */
@@ -91,22 +104,27 @@ public final class ProcessMemory {
   }
 
   /**
-   * Returns the budget for a node in this JVM.
+   * Returns the budget for a server in this JVM.
+   *
+   * @throws ConfigException if {@link #VARIABLE} is invalid, or the memory is too small
+   */
+  public static MemoryBudget of(ServerKind server, Map<String, String> environment) {
+    long limit = limit(server, environment);
+    return server == ServerKind.GATEWAY
+        ? MemoryBudget.ofGateway(limit, heap(), direct())
+        : ofNode(environment);
+  }
+
+  /**
+   * Returns the budget for a node in this JVM, however small, so that any command can read a node's
+   * configuration.
    *
    * @throws ConfigException if {@link #VARIABLE} is invalid
    */
   public static MemoryBudget ofNode(Map<String, String> environment) {
-    long historyHeap = Long.getLong(HISTORY_HEAP, 0);
-    return new MemoryBudget(limit(environment), heap(), direct(), historyHeap, CacheSizes.NONE);
-  }
-
-  /**
-   * Returns the budget for a gateway in this JVM.
-   *
-   * @throws ConfigException if {@link #VARIABLE} is invalid
-   */
-  public static MemoryBudget ofGateway(Map<String, String> environment) {
-    return MemoryBudget.ofGateway(limit(environment), heap(), direct());
+    long limit = Math.min(available(), wanted(environment));
+    return new MemoryBudget(
+        limit, heap(), direct(), Long.getLong(HISTORY_HEAP, 0), CacheSizes.NONE);
   }
 
   /**

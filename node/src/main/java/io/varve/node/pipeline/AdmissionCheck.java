@@ -4,16 +4,19 @@ import io.varve.node.membership.Replicator;
 import io.varve.node.pipeline.AppendCheck.Budget;
 import io.varve.node.pipeline.PipelineAnswer.NotAppended;
 import io.varve.node.wire.Errors;
+import io.varve.proto.v1.NewEvent;
 import io.varve.proto.v1.Share;
 import io.varve.proto.v1.ShareAccess;
 import io.varve.sources.ShareRecords;
+import io.varve.sources.SourcePrefixes;
 import io.varve.statemachine.StoredShares;
 import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Checks each append against its log's quota and the {@link AppendCheck}, and records the result on
- * it. Events that have already committed are exempt. Thread-safe; never throws.
+ * Checks each append against its log's quota, the rule for shared prefixes and the {@link
+ * AppendCheck}, and records the result on it. Events that have already committed are exempt.
+ * Thread-safe; never throws.
  */
 final class AdmissionCheck {
 
@@ -76,6 +79,25 @@ final class AdmissionCheck {
     }
   }
 
+  /** A stored share whose prefix lacks a separator can still be withdrawn or made read-only. */
+  private Optional<AppendRejection> openEndedShare(PendingAppend append) {
+    for (int i = 0; i < append.append().getEventsCount(); i++) {
+      NewEvent entry = append.append().getEvents(i);
+      if (!entry.hasShare()) {
+        continue;
+      }
+      Optional<String> why = SourcePrefixes.whyOpenEnded(entry.getShare().getPrefix());
+      if (why.isPresent() && !isReduction(append.log(), entry.getShare())) {
+        return Optional.of(
+            new AppendRejection(
+                AppendRejection.WHOLE_APPEND,
+                new PipelineAnswer.Refused(
+                    Errors.invalid("append.events[" + i + "].share.prefix", why.get()))));
+      }
+    }
+    return Optional.empty();
+  }
+
   long revision() {
     try {
       return check.revision();
@@ -110,6 +132,11 @@ final class AdmissionCheck {
   void check(PendingAppend append, Budget budget) {
     try {
       long revision = check.revision();
+      Optional<AppendRejection> openEnded = openEndedShare(append);
+      if (openEnded.isPresent()) {
+        append.screened(revision, openEnded.get());
+        return;
+      }
       Optional<AppendRejection> rejection = check.check(append.log(), append.append(), 0, budget);
       if (rejection.isPresent()) {
         int committed = committedEvents(append);

@@ -49,7 +49,7 @@ public final class RevokedUsers {
             Errors.of(
                 ErrorCode.ERROR_CODE_PERMISSION_DENIED,
                 "append.events[" + i + "]",
-                "the client's user was revoked: 'varve token register --user' lets the user in again"));
+                "the client's user was revoked: 'varve token readmit --user' readmits the user"));
       }
     }
     return Optional.empty();

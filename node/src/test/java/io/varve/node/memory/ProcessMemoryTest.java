@@ -16,26 +16,40 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ProcessMemoryTest {
 
-  @Test
-  void environmentCanLowerButNotRaiseLimit() {
-    long there = ProcessMemory.limit(Map.of());
-
-    assertThat(there).isGreaterThan(256L << 20);
-    assertThat(ProcessMemory.limit(Map.of("VARVE_MEMORY", "256MiB"))).isEqualTo(256L << 20);
-    assertThat(ProcessMemory.limit(Map.of("VARVE_MEMORY", "999999GiB"))).isEqualTo(there);
+  private static long limit(ServerKind server, String variable, long availableMib) {
+    return ProcessMemory.limit(server, Map.of("VARVE_MEMORY", variable), availableMib << 20) >> 20;
   }
 
   @Test
-  void malformedOrTooSmallLimitIsRejected() {
-    for (String wrong : new String[] {"much", "2g", "255MiB", "-1"}) {
-      assertThatThrownBy(() -> ProcessMemory.limit(Map.of("VARVE_MEMORY", wrong)))
+  void environmentCanLowerButNotRaiseLimit() {
+    assertThat(limit(ServerKind.NODE, "", 2_048)).isEqualTo(2_048);
+    assertThat(limit(ServerKind.NODE, "512MiB", 2_048)).isEqualTo(512);
+    assertThat(limit(ServerKind.NODE, "999999GiB", 2_048)).isEqualTo(2_048);
+  }
+
+  @Test
+  void malformedLimitIsRejected() {
+    for (String wrong : new String[] {"much", "2g", "-1"}) {
+      assertThatThrownBy(() -> limit(ServerKind.NODE, wrong, 2_048))
           .isInstanceOf(ConfigException.class)
-          .hasMessageStartingWith("VARVE_MEMORY: must be a number of bytes, at least 256MiB")
-          .hasMessageEndingWith("not '" + wrong + "'");
+          .hasMessage("VARVE_MEMORY: must be a number of bytes, such as 2GiB, not '" + wrong + "'");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"NODE, 512", "GATEWAY, 512", "DEV, 512", "DEMO, 1024"})
+  void tooLittleMemoryIsRefusedWithTheMinimumAndItsCause(ServerKind server, int minimum) {
+    String needs = "needs at least " + minimum + " MiB";
+    assertThat(limit(server, "", minimum)).isEqualTo(minimum);
+    assertThatThrownBy(() -> limit(server, "256MiB", 2_048))
+        .hasMessageContainingAll(needs, "VARVE_MEMORY is 256MiB");
+    assertThatThrownBy(() -> limit(server, "4GiB", minimum - 1))
+        .hasMessageContainingAll(needs, "container or machine has " + (minimum - 1) + " MiB");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.varve.cli.gateway.clients;
 
 import io.varve.cli.command.CommandException;
+import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.Output;
 import io.varve.cli.command.UsageException;
 import io.varve.client.AppendRequest;
@@ -11,8 +12,11 @@ import io.varve.gateway.identity.ClientRecord;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityFormatException;
 import io.varve.gateway.identity.IdentityRecords;
+import io.varve.gateway.identity.RevokedClientException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Reads and updates the records of gateway clients. */
 final class ClientRecords {
@@ -53,13 +57,28 @@ final class ClientRecords {
         .orThrow();
   }
 
-  /** Throws {@link CommandException}, naming {@code flag}, if the client is a user's device. */
-  static ClientRecord withGrants(ClientRecord record, Grants grants, String flag) {
+  /**
+   * Returns a changed record.
+   *
+   * @param flag the flag that names the client
+   * @throws CommandException if the record refuses the change
+   */
+  static ClientRecord changed(String flag, Supplier<ClientRecord> change) {
     try {
-      return record.withGrants(grants);
+      return change.get();
+    } catch (RevokedClientException e) {
+      throw new CommandException(
+          ExitCode.REFUSED, "CLIENT_REVOKED", String.valueOf(e.getMessage()), flag);
     } catch (IdentityFormatException e) {
-      throw CommandException.invalid(String.valueOf(e.getMessage()), flag);
+      throw CommandException.invalid(
+          String.valueOf(e.getMessage()), e.field().equals("clientId") ? flag : "--" + e.field());
     }
+  }
+
+  /** Returns a record with the grants and the name that are given. */
+  static ClientRecord with(ClientRecord record, Optional<Grants> grants, @Nullable String name) {
+    ClientRecord granted = grants.map(record::withGrants).orElse(record);
+    return name == null ? granted : granted.withName(name);
   }
 
   static void print(Output output, String outcome, ClientRecord record) {
@@ -166,5 +185,15 @@ final class ClientRecords {
   }
 
   /** A client's record, if any, as of the log position {@code asOf}. */
-  record Found(Optional<ClientRecord> record, long asOf) {}
+  record Found(Optional<ClientRecord> record, long asOf) {
+    /** Throws {@link CommandException} if there is no record. */
+    ClientRecord required(String clientId) {
+      return record.orElseThrow(() ->
+          new CommandException(
+              ExitCode.REFUSED,
+              "CLIENT_UNKNOWN",
+              "client " + clientId + " is not registered: use 'varve token register'",
+              "--client"));
+    }
+  }
 }

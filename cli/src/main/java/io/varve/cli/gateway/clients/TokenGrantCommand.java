@@ -1,7 +1,6 @@
 package io.varve.cli.gateway.clients;
 
 import io.varve.cli.command.ClientCommand;
-import io.varve.cli.command.CommandException;
 import io.varve.cli.command.Console;
 import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.GlobalOptions;
@@ -88,20 +87,8 @@ public final class TokenGrantCommand extends ClientCommand {
     ClientRecords records = new ClientRecords(client);
     ClientRecords.Found found = records.find(clientId);
     ClientRecord next =
-        found
-            .record()
-            .orElseThrow(() ->
-                new CommandException(
-                    ExitCode.REFUSED,
-                    "CLIENT_UNKNOWN",
-                    "client " + clientId + " is not registered: use 'varve token register'",
-                    "--client"));
-    if (grants.isPresent()) {
-      next = ClientRecords.withGrants(next, grants.get(), "--client");
-    }
-    if (name != null) {
-      next = next.withName(name);
-    }
+        ClientRecords.changed(
+            "--client", () -> ClientRecords.with(found.required(clientId), grants, name));
     records.change(IdentityRecords.GRANTS_CHANGED, found, next);
     ClientRecords.print(output, "granted", next);
     return ExitCode.DONE;

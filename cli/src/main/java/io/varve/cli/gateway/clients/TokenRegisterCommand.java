@@ -7,14 +7,12 @@ import io.varve.cli.command.ExitCode;
 import io.varve.cli.command.FileProblems;
 import io.varve.cli.command.GlobalOptions;
 import io.varve.cli.command.Output;
-import io.varve.cli.command.UsageException;
 import io.varve.client.VarveClient;
 import io.varve.gateway.identity.ClientKey;
 import io.varve.gateway.identity.ClientRecord;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityFormatException;
 import io.varve.gateway.identity.IdentityRecords;
-import io.varve.gateway.identity.Users;
 import io.varve.text.SavedText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,11 +30,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "register",
     sortOptions = false,
-    description = "Register a client's public key, or readmit a revoked client.",
+    description = "Register a client's public key.",
     footer = {
       "",
-      "A client's id is its public key's thumbprint. Tokens issued before a revocation"
-          + " stay invalid.",
+      "A client's id is its public key's thumbprint. A revoked client is refused.",
       "Omitted settings are unchanged: --name, and the grants (--read and --append, as"
           + " a unit).",
       "",
@@ -51,17 +48,10 @@ public final class TokenRegisterCommand extends ClientCommand {
 
   @Option(
       names = "--public-key",
+      required = true,
       paramLabel = "FILE|JWK",
       description = "The client's public P-256 key: a JSON Web Key, or a file with one.")
   private String publicKey = "";
-
-  @Option(
-      names = "--user",
-      paramLabel = "ID",
-      description =
-          "Instead of a key: readmit a revoked user, and the devices that were revoked with"
-              + " that user.")
-  private @Nullable String user;
 
   @Option(
       names = "--read",
@@ -98,16 +88,6 @@ public final class TokenRegisterCommand extends ClientCommand {
   @Override
   protected void check() {
     grants = ClientRecords.grants(read, append, types, tags, logs);
-    if (publicKey.isEmpty() == (user == null)) {
-      throw new UsageException("name one of --public-key and --user");
-    }
-    if (user != null) {
-      ClientRecords.requireUser(user);
-      if (grants.isPresent() || name != null) {
-        throw new UsageException(
-            "--user cannot be combined with other flags: a user's grants come from the login");
-      }
-    }
     if (name != null) {
       ClientRecords.requireName(name);
     }
@@ -115,25 +95,17 @@ public final class TokenRegisterCommand extends ClientCommand {
 
   @Override
   protected ExitCode run(VarveClient client, Output output) {
-    if (user != null) {
-      ClientRecords.print(output, "registered", user, new Users(client).admit(user));
-      return ExitCode.DONE;
-    }
     ClientKey key = key();
     ClientRecords records = new ClientRecords(client);
     ClientRecords.Found found = records.find(key.clientId());
-    ClientRecord next =
+    ClientRecord before =
         found
             .record()
-            .map(known -> known.register(key))
             .orElseGet(
                 () -> ClientRecord.registered(key, Instant.now().truncatedTo(ChronoUnit.SECONDS)));
-    if (grants.isPresent()) {
-      next = ClientRecords.withGrants(next, grants.get(), "--public-key");
-    }
-    if (name != null) {
-      next = next.withName(name);
-    }
+    ClientRecord next =
+        ClientRecords.changed(
+            "--public-key", () -> ClientRecords.with(before.register(key), grants, name));
     records.change(IdentityRecords.CLIENT_REGISTERED, found, next);
     ClientRecords.print(output, "registered", next);
     return ExitCode.DONE;

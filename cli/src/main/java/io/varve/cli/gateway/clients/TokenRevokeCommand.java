@@ -90,9 +90,10 @@ public final class TokenRevokeCommand extends ClientCommand {
     ClientRecord next =
         found
             .record()
-            .map(known -> known.revoked() ? known : known.revoke())
+            // A device that was revoked with its user would be readmitted with the user.
+            .map(known -> known.revoked() && known.user().isEmpty() ? known : known.revoke())
             .orElseGet(() -> ClientRecord.revoked(clientId, now));
-    if (found.record().filter(ClientRecord::revoked).isEmpty()) {
+    if (!found.record().equals(Optional.of(next))) {
       records.change(IdentityRecords.CLIENT_REVOKED, found, next);
     }
     ClientRecords.print(output, "revoked", next);

@@ -3,6 +3,9 @@ package io.varve.cli.gateway.clients;
 import static io.varve.testing.Manual.snippet;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import io.varve.cli.Cli;
 import io.varve.cli.DocumentedCommands;
 import io.varve.cli.SharedCluster;
@@ -56,18 +59,13 @@ class IdentityDocTest {
 
   @Test
   void webApplicationExampleRegistersBrowserKey(TestCluster cluster) throws Exception {
+    ECKey key = new ECKeyGenerator(Curve.P_256).generate().toPublicJWK();
     Map<String, String> environment =
-        Map.of(
-            "VARVE_TARGET",
-            cluster.target(),
-            "KEY",
-            snippet("identity-public-key"),
-            "APP_USER",
-            "ada");
+        Map.of("VARVE_TARGET", cluster.target(), "KEY", key.toJSONString(), "APP_USER", "ada");
 
     assertThat(new DocumentedCommands(directory).run(snippet("web-register"), environment))
         .contains(
-            "registered client " + CLIENT + " (ada): reads lists/ada/, appends to lists/ada/");
+            "registered client " + key.computeThumbprint() + " (ada): reads lists/ada/, appends to lists/ada/");
   }
 
   private static JsonNode withoutTime(JsonNode record) {

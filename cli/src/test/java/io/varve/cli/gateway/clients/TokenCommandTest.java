@@ -46,7 +46,7 @@ class TokenCommandTest {
   }
 
   @Test
-  void clientIsRegisteredGrantedRevokedAndReactivated() throws IOException {
+  void clientIsRegisteredGrantedRevokedAndReadmitted() throws IOException {
     Path file = Files.writeString(directory.resolve("key.jwk"), jwk);
 
     JsonNode registered =
@@ -83,9 +83,19 @@ class TokenCommandTest {
     assertThat(head()).as("what is revoked already").isEqualTo(head);
     assertThat(listed().get("status").asString()).isEqualTo("revoked");
 
-    assertThat(cli.run("token", "register", "--public-key", jwk).out())
+    for (Cli.Result refused :
+        List.of(
+            cli.run("token", "register", "--public-key", jwk),
+            cli.run("token", "grant", "--client", clientId, "--read", "a/"),
+            cli.run("token", "grant", "--client", clientId, "--name", "a"))) {
+      assertThat(refused.exit()).isEqualTo(1);
+      assertThat(refused.err()).contains("is revoked", "varve token readmit --client " + clientId);
+    }
+    assertThat(head()).isEqualTo(head);
+
+    assertThat(cli.run("token", "readmit", "--client", clientId).out())
         .isEqualTo(
-            "registered client "
+            "readmitted client "
                 + clientId
                 + " (till-3): reads *, appends to t/{client}/, shared/\n");
     assertThat(listed().get("status").asString()).isEqualTo("active");
@@ -106,6 +116,7 @@ class TokenCommandTest {
     assertThat(cli.run("token", "revoke", "--client", clientId).out())
         .isEqualTo("revoked client " + clientId + "\n");
     assertThat(listed().has("jwk")).isFalse();
+    assertThat(cli.run("token", "register", "--public-key", jwk).err()).contains("is revoked");
   }
 
   @Test
@@ -144,7 +155,7 @@ class TokenCommandTest {
   }
 
   @Test
-  void userIsRevokedListedAndReactivated() {
+  void userIsRevokedListedAndReadmitted() {
     String user = "auth0|" + clientId;
 
     assertThat(cli.run("token", "revoke", "--user", user).out())
@@ -152,9 +163,59 @@ class TokenCommandTest {
     assertThat(cli.run("token", "list", "--user", user).out())
         .contains("revoked", "user " + user)
         .endsWith("1 client\n");
-    assertThat(cli.run("token", "register", "--user", user, "--read", "*").exit()).isEqualTo(2);
-    assertThat(cli.run("token", "register", "--user", user).exit()).isZero();
+    assertThat(cli.run("token", "register", "--user", user).exit()).isEqualTo(2);
+    assertThat(cli.run("token", "readmit", "--user", user).exit()).isZero();
     assertThat(cli.run("token", "list", "--user", user).out()).doesNotContain("revoked");
+  }
+
+  @Test
+  void deviceRevokedAfterItsUserStaysRevokedWhenTheUserIsReadmitted(TestCluster cluster) {
+    String user = "owner-" + clientId;
+    store(cluster, Optional.of(user));
+    cli.run("token", "revoke", "--user", user, "--json").done();
+    assertThat(cli.run("token", "readmit", "--client", clientId).err())
+        .contains("varve token readmit --user");
+
+    cli.run("token", "revoke", "--client", clientId, "--json").done();
+    cli.run("token", "readmit", "--user", user, "--json").done();
+
+    assertThat(listed().get("status").asString()).isEqualTo("revoked");
+  }
+
+  @Test
+  void newPrefixNeedsASeparatorAndAStoredOneCanStay(TestCluster cluster) {
+    assertThat(cli.run("token", "register", "--public-key", jwk, "--read", "projects/7").err())
+        .contains("'projects/70'", "--read");
+    store(cluster, Optional.empty());
+    long head = head();
+
+    for (String flags : List.of("--read dam/8", "--append dam/7", "--read dam/7 --log other")) {
+      Cli.Result refused =
+          cli.run(("token grant --client " + clientId + " " + flags).split(" ", -1));
+      assertThat(refused.exit()).as(flags).isEqualTo(1);
+      assertThat(refused.err()).contains("end it with a separator");
+    }
+    assertThat(head()).isEqualTo(head);
+
+    assertThat(cli.run("token", "grant", "--client", clientId, "--read", "dam/7").out())
+        .endsWith("reads dam/7, appends to nothing\n");
+  }
+
+  /** Stores a client whose prefixes have no separator, as earlier releases could. */
+  private void store(TestCluster cluster, Optional<String> user) {
+    ClientRecord record =
+        new ClientRecord(
+            clientId,
+            false,
+            Optional.of(ClientKey.parse(jwk)),
+            Optional.of(new Grants(List.of("dam/7", "pier"), List.of())),
+            "",
+            Instant.EPOCH,
+            0,
+            user);
+    try (VarveClient client = VarveClient.builder().target(cluster.target()).build()) {
+      client.append(IdentityRecords.event(IdentityRecords.CLIENT_REGISTERED, record)).orThrow();
+    }
   }
 
   @Test

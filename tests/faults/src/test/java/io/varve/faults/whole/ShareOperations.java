@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 /** The operations on shares. Other operations erase and expire the shared sources. */
 final class ShareOperations {
   private static final List<Share.Holder> USERS = List.of(Share.with("alice"), Share.with("bob"));
-  private static final List<String> PREFIXES = List.of("person-", "person-1");
+  private static final List<String> PREFIXES = List.of("person-", "person-1/");
 
   private final World world;
 

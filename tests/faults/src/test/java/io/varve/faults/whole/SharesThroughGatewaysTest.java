@@ -181,7 +181,7 @@ class SharesThroughGatewaysTest {
 
     home.run("token", "revoke", "--user=ada").done();
     assertThat(access.get()).containsOnly(Share.Access.NONE);
-    home.run("token", "register", "--user=ada").done();
+    home.run("token", "readmit", "--user=ada").done();
     assertThat(access.get()).containsOnly(Share.Access.READ);
     home.run("token", "revoke", "--client=" + device.id()).done();
     assertThat(access.get()).containsOnly(Share.Access.NONE);
