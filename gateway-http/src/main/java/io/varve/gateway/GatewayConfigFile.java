@@ -357,6 +357,7 @@ public final class GatewayConfigFile {
                 BY_MEMORY,
                 defaults.bodyBytes(),
                 16L << 30))
+        .readers(GatewayHeap.readers(memory))
         .heldPageBytes(
             section.bytes(
                 "heldPageBytes",

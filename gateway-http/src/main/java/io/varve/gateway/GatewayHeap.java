@@ -36,6 +36,11 @@ public final class GatewayHeap {
     return memory.ofHeap(8, 16 * MIB, Limits.defaults().heldPageBytes());
   }
 
+  /** A running read holds its page of up to 4 MiB twice. Together they get a quarter of the heap. */
+  static int readers(MemoryBudget memory) {
+    return Math.clamp(memory.heap() / 4 / (8 * MIB), 2, Limits.defaults().readers());
+  }
+
   /** Returns the configuration with the default sizes of a memory budget. */
   public static GatewayConfig withDefaultSizes(GatewayConfig config, MemoryBudget memory) {
     return config.toBuilder()
@@ -48,6 +53,7 @@ public final class GatewayHeap {
             config.limits().toBuilder()
                 .heldBodyBytes(defaultHeldBodyBytes(memory))
                 .heldPageBytes(defaultHeldPageBytes(memory))
+                .readers(readers(memory))
                 .build())
         .build();
   }

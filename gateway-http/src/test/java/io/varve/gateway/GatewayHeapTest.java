@@ -7,6 +7,7 @@ import io.varve.testing.logging.LogCapture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,13 @@ class GatewayHeapTest {
       assertThat(fittedBytes(16 * GIB, LARGE)).isEqualTo(7 * GIB);
       assertThat(log.lines()).isEmpty();
     }
+  }
+
+  @Test
+  void runningPageReadsFollowTheHeap() {
+    assertThat(LongStream.of(48, 256, 512, 4_096))
+        .map(heap -> GatewayHeap.readers(MemoryBudget.ofGateway(64 * GIB, heap * MIB, GIB)))
+        .containsExactly(2, 8, 16, 16);
   }
 
   @Test

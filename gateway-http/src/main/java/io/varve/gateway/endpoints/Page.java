@@ -1,11 +1,11 @@
 package io.varve.gateway.endpoints;
 
+import com.google.protobuf.ByteString;
 import com.linecorp.armeria.common.HttpData;
 import io.varve.client.Event;
 import io.varve.client.EventStream;
 import io.varve.client.VarveClient;
 import io.varve.client.internal.json.EventJson;
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
@@ -23,9 +23,9 @@ record Page(HttpData body, boolean empty, long next, long head, UUID identity) {
   /** The size limit for a page's events. The first event is always included. */
   static final int MAX_BYTES = 4 << 20;
 
-  /** Reads a page, blocking. Holds only the page and a few read batches in memory. */
+  /** Reads a page, blocking. Holds the page at most twice, and a few read batches. */
   static Page read(VarveClient client, PullQuery query) {
-    ByteArrayOutputStream events = new ByteArrayOutputStream(8 << 10);
+    ByteString.Output events = ByteString.newOutput(8 << 10);
     long head;
     long last = 0;
     int count = 0;
@@ -58,7 +58,7 @@ record Page(HttpData body, boolean empty, long next, long head, UUID identity) {
       // The scan reached the head, or position 1 if descending.
       next = query.descending() ? 1 : Math.max(head, query.after());
     }
-    return of(client.logIdentity().orElseThrow(), head, events, count == 0, next, more);
+    return of(client.logIdentity().orElseThrow(), head, events.toByteString(), count == 0, next, more);
   }
 
   /** Returns an empty page for an ascending pull that has scanned up to {@code position}. */
@@ -66,7 +66,7 @@ record Page(HttpData body, boolean empty, long next, long head, UUID identity) {
     return of(
         identity,
         Math.max(head, position),
-        new ByteArrayOutputStream(0),
+        ByteString.EMPTY,
         true,
         Math.max(next, position),
         false);
@@ -75,18 +75,15 @@ record Page(HttpData body, boolean empty, long next, long head, UUID identity) {
   private static Page of(
       UUID identity,
       long head,
-      ByteArrayOutputStream events,
+      ByteString events,
       boolean empty,
       long next,
       boolean more) {
-    ByteArrayOutputStream body = new ByteArrayOutputStream(events.size() + 160);
-    text(body, "{\"logIdentity\":\"" + identity + "\",\"head\":" + head + ",\"events\":[");
-    body.writeBytes(events.toByteArray());
-    text(body, "],\"next\":" + next + ",\"more\":" + more + "}");
+    ByteString body =
+        ByteString.copyFromUtf8(
+                "{\"logIdentity\":\"" + identity + "\",\"head\":" + head + ",\"events\":[")
+            .concat(events)
+            .concat(ByteString.copyFromUtf8("],\"next\":" + next + ",\"more\":" + more + "}"));
     return new Page(HttpData.wrap(body.toByteArray()), empty, next, head, identity);
-  }
-
-  private static void text(ByteArrayOutputStream out, String text) {
-    out.writeBytes(text.getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -130,10 +130,10 @@ public final class IssuerOverlap {
   }
 
   private static List<Symbol> symbols(String template) {
-    if (template.equals(Grants.EVERYTHING)) {
-      return List.of();
-    }
     List<Symbol> symbols = new ArrayList<>();
+    if (template.equals(Grants.EVERYTHING)) {
+      return symbols;
+    }
     Matcher claim = ClaimPrefixes.CLAIM.matcher(template);
     int at = 0;
     while (at < template.length()) {
