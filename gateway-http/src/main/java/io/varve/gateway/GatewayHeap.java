@@ -36,7 +36,9 @@ public final class GatewayHeap {
     return memory.ofHeap(8, 16 * MIB, Limits.defaults().heldPageBytes());
   }
 
-  /** A running read holds its page of up to 4 MiB twice. Together they get a quarter of the heap. */
+  /**
+   * A running read holds its page of up to 4 MiB twice. Together they get a quarter of the heap.
+   */
   static int readers(MemoryBudget memory) {
     return Math.clamp(memory.heap() / 4 / (8 * MIB), 2, Limits.defaults().readers());
   }

@@ -58,7 +58,8 @@ record Page(HttpData body, boolean empty, long next, long head, UUID identity) {
       // The scan reached the head, or position 1 if descending.
       next = query.descending() ? 1 : Math.max(head, query.after());
     }
-    return of(client.logIdentity().orElseThrow(), head, events.toByteString(), count == 0, next, more);
+    return of(
+        client.logIdentity().orElseThrow(), head, events.toByteString(), count == 0, next, more);
   }
 
   /** Returns an empty page for an ascending pull that has scanned up to {@code position}. */
@@ -73,12 +74,7 @@ record Page(HttpData body, boolean empty, long next, long head, UUID identity) {
   }
 
   private static Page of(
-      UUID identity,
-      long head,
-      ByteString events,
-      boolean empty,
-      long next,
-      boolean more) {
+      UUID identity, long head, ByteString events, boolean empty, long next, boolean more) {
     ByteString body =
         ByteString.copyFromUtf8(
                 "{\"logIdentity\":\"" + identity + "\",\"head\":" + head + ",\"events\":[")

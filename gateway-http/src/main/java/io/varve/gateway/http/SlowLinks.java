@@ -56,7 +56,8 @@ final class SlowLinks {
               long bytes = log.responseHeaders().contentLength();
               if (bytes > SMALL_BYTES) {
                 extend(context, bytes * MILLIS_PER_BYTE);
-                // Armeria may have cancelled its timer already. The new one would hold the response.
+                // Armeria may have cancelled its timer already. The new one would hold the
+                // response.
                 var _ = context.log().whenComplete().thenRun(context::clearRequestTimeout);
               }
             });

@@ -3,22 +3,22 @@ package io.varve.gateway.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.linecorp.armeria.client.WebClient;
+import com.linecorp.armeria.common.ExchangeType;
+import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.server.HttpService;
+import com.linecorp.armeria.server.RoutingContext;
 import com.linecorp.armeria.server.Server;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import io.varve.testing.Eventually;
+import java.lang.ref.WeakReference;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
-import java.lang.ref.WeakReference;
-import com.linecorp.armeria.common.HttpRequest;
-import com.linecorp.armeria.server.HttpService;
-import com.linecorp.armeria.common.ExchangeType;
-import com.linecorp.armeria.server.RoutingContext;
 
 class SlowLinksTest {
 
@@ -37,7 +37,8 @@ class SlowLinksTest {
                   public HttpResponse serve(ServiceRequestContext context, HttpRequest request) {
                     SlowLinks.whileSending(context);
                     served.set(new WeakReference<>(context));
-                    return HttpResponse.of(HttpStatus.OK, MediaType.OCTET_STREAM, new byte[64 << 10]);
+                    return HttpResponse.of(
+                        HttpStatus.OK, MediaType.OCTET_STREAM, new byte[64 << 10]);
                   }
 
                   @Override

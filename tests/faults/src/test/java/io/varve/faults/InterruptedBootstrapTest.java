@@ -33,8 +33,8 @@ class InterruptedBootstrapTest {
   private static final Duration LIMIT = TestScale.TIMEOUT;
 
   /**
-   * The Kubernetes grace period in {@code k8s/}. A node finishes starting its Raft server
-   * before it stops, which takes ten seconds on a busy machine.
+   * The Kubernetes grace period in {@code k8s/}. A node finishes starting its Raft server before it
+   * stops, which takes ten seconds on a busy machine.
    */
   private static final Duration STOP_LIMIT = Duration.ofSeconds(60);
 

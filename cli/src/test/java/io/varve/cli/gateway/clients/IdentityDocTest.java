@@ -65,7 +65,9 @@ class IdentityDocTest {
 
     assertThat(new DocumentedCommands(directory).run(snippet("web-register"), environment))
         .contains(
-            "registered client " + key.computeThumbprint() + " (ada): reads lists/ada/, appends to lists/ada/");
+            "registered client "
+                + key.computeThumbprint()
+                + " (ada): reads lists/ada/, appends to lists/ada/");
   }
 
   private static JsonNode withoutTime(JsonNode record) {
