@@ -13,6 +13,7 @@ import io.varve.config.Overrides;
 import io.varve.gateway.identity.Grants;
 import io.varve.gateway.identity.IdentityMode;
 import io.varve.gateway.identity.IdentityOptions;
+import io.varve.gateway.identity.Issuer;
 import io.varve.gateway.identity.SecureCookie;
 import io.varve.gateway.sse.StreamOptions;
 import java.io.IOException;
@@ -393,6 +394,16 @@ class GatewayConfigFileTest {
     assertThatThrownBy(read::get).hasMessageContaining("must begin with https://");
     Files.writeString(file, yaml + "    - {issuer: 'https://other.example.com', audience: a}\n");
     assertThatThrownBy(read::get).hasMessageContaining("userPrefix");
+
+    // The first issuer's users keep their ids, and so their revocations and shares.
+    Files.writeString(
+        file,
+        yaml
+            + "    - {issuer: 'https://other.example.com', audience: a, userPrefix: 'partner:',"
+            + " appendTypes: none, appendTags: none}\n");
+    assertThat(read.get().identity().issuers())
+        .map(Issuer::userPrefix)
+        .containsExactly("", "partner:");
   }
 
   @ParameterizedTest

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Finds the ports on which a node without TLS would serve other machines. */
 final class Exposure {
@@ -38,13 +37,12 @@ final class Exposure {
     throw new ConfigException(
         """
         without TLS a node serves only its own machine, but this one would serve %s. Choose one:
-          - Secure it: run 'varve certs --out secrets --members %s' once, and install the files on every node \
-        (docs/installation.md#a-cluster; with existing data, docs/security.md#secure-an-open-cluster).
+          - Secure it: %s
           - Keep it local: set listen, peerListen and adminListen to addresses of 127.0.0.1.
           - Set 'insecure: true', so that everyone who can connect may read, change and erase all data. \
         A running cluster without TLS upgrades this way (docs/upgrade.md#nodes).\
         """
-            .formatted(exposed, hosts(config)));
+            .formatted(exposed, howToSecure(config)));
   }
 
   private static void add(List<String> ports, String callers, HostAndPort listen) {
@@ -53,8 +51,18 @@ final class Exposure {
     }
   }
 
+  private static String howToSecure(NodeConfig config) {
+    return config.cluster().founds()
+        ? ("run 'varve certs --out secrets --members %s' once, and install the files on every node"
+                + " (docs/installation.md#a-cluster; with existing data,"
+                + " docs/security.md#secure-an-open-cluster).")
+            .formatted(hosts(config))
+        : "copy the tls and security settings of the cluster that it joins"
+            + " (docs/membership.md#add-a-node).";
+  }
+
   private static String hosts(NodeConfig config) {
-    return Stream.concat(config.members().stream(), Stream.of(config.cluster().self()))
+    return config.members().stream()
         .map(MemberConfig::clientAddress)
         .map(address -> HostAndPort.parse(address).host())
         .distinct()

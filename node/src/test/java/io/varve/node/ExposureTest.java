@@ -58,6 +58,16 @@ class ExposureTest {
   }
 
   @Test
+  void joiningNodeIsToldToCopyItsClustersSettings() {
+    NodeConfig joining =
+        NodeConfigFile.parse(
+            "{nodeId: n4, dataDirectory: d, join: '192.0.2.1:1', clientAddress: '192.0.2.4:1', peerAddress: '192.0.2.4:2'}");
+    assertThatThrownBy(() -> Exposure.check(joining))
+        .hasMessageContaining("copy the tls and security settings")
+        .hasMessageNotContaining("--members");
+  }
+
+  @Test
   void advertisedAddressesDoNotCount() {
     String local = "listen: 127.0.0.1:4520\npeerListen: 127.0.0.1:4521";
     assertThat(Exposure.check(config("192.0.2.1", "192.0.2.1", local))).isEmpty();

@@ -45,6 +45,9 @@ public record MemoryBudget(
   /** Beyond this, reads gain more from the page cache, which holds the data compressed. */
   private static final long MAX_BLOCK_CACHE = 16L << 30;
 
+  /** A server's fixed buffers and caches take half of this, and a node's append ids the rest. */
+  private static final long MIN_HEAP = 96 * MIB;
+
   private static final long MIN_STORE = 4 * MIB;
 
   /** The budget of an embedded node: full heap limits, and a small block cache. */
@@ -169,9 +172,15 @@ public record MemoryBudget(
   /**
    * Returns this budget if it is within its limit.
    *
-   * @throws ConfigException if the configured sizes could get the process killed
+   * @throws ConfigException if the configured sizes could get the process killed, or the heap is
+   *     too small
    */
   public MemoryBudget requireWithinLimit() {
+    if (heap < MIN_HEAP) {
+      throw new ConfigException(
+          "a server needs a heap of at least %d MiB, but has %d MiB. Raise -Xmx, or remove it"
+              .formatted(MIN_HEAP / MIB, heap / MIB));
+    }
     if (peak() <= limit) {
       return this;
     }

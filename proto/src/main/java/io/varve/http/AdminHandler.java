@@ -58,6 +58,7 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
   protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
     boolean head = request.method().equals(HttpMethod.HEAD);
     String host = request.headers().get(HttpHeaderNames.HOST, "localhost");
+    String origin = request.headers().get(HttpHeaderNames.ORIGIN);
     if (request.decoderResult().isFailure()) {
       answer(context, HttpResponseStatus.BAD_REQUEST, TEXT, "malformed HTTP request\n", false);
     } else if (!head && !request.method().equals(HttpMethod.GET)) {
@@ -72,6 +73,9 @@ final class AdminHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
           "this port trusts every caller, so it refuses requests for the host '"
               + host
               + "'; use localhost or an IP address\n";
+      answer(context, HttpResponseStatus.FORBIDDEN, TEXT, why, head);
+    } else if (hosts.isPresent() && origin != null && !hosts.get().allowsOrigin(origin, host)) {
+      String why = "this port trusts every caller, so it refuses pages from '" + origin + "'\n";
       answer(context, HttpResponseStatus.FORBIDDEN, TEXT, why, head);
     } else {
       route(context, new QueryStringDecoder(request.uri()).rawPath(), head);

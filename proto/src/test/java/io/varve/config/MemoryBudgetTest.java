@@ -130,6 +130,12 @@ class MemoryBudgetTest {
   }
 
   @Test
+  void heapThatCannotWorkIsRefused() {
+    assertThatThrownBy(MemoryBudget.ofGateway(GIB, 24 * MIB, 64 * MIB)::requireWithinLimit)
+        .hasMessageContainingAll("at least 96 MiB", "has 24 MiB", "Raise -Xmx");
+  }
+
+  @Test
   void nodesAndTheirGatewayTogetherStayWithinTheirProcess() {
     for (int nodes : new int[] {1, 3}) {
       for (long limit = 512 * MIB; limit <= 64 * GIB; limit += 256 * MIB) {

@@ -3,6 +3,7 @@ package io.varve.cli.transfer;
 import io.varve.cli.transfer.formats.Entry;
 import io.varve.cli.transfer.formats.EntryException;
 import io.varve.client.NewEvent;
+import io.varve.client.VarveClient;
 import io.varve.client.internal.transport.Convert;
 import io.varve.proto.v1.Append;
 import io.varve.sources.SystemSource;
@@ -11,6 +12,7 @@ import io.varve.statemachine.validation.AppendLimits;
 import io.varve.statemachine.validation.AppendValidator;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Validates entries, for both imports and dry runs. Not thread-safe. */
 final class EntryCheck {
@@ -33,6 +35,7 @@ final class EntryCheck {
   private final boolean keepRecorded;
   private final Optional<AppendValidator> validator;
   private final Skipped skipped = new Skipped();
+  private Predicate<NewEvent> readmits = event -> false;
   private Instant newest = Instant.MIN;
   private boolean looksForRecorded;
   private boolean dropsRecorded;
@@ -44,6 +47,12 @@ final class EntryCheck {
     this.keepRecorded = keepRecorded;
     this.looksForRecorded = !keepRecorded;
     this.validator = limits.map(AppendValidator::new);
+  }
+
+  /** Skips the records that would undo a revocation in the client's cluster. */
+  EntryCheck keepingRevocations(VarveClient client) {
+    readmits = RevokedClients.readmits(client);
+    return this;
   }
 
   /**
@@ -115,6 +124,10 @@ final class EntryCheck {
     if (!SystemSource.isImportedInto(log, event.get().source())
         || SystemType.isSystem(event.get().type())) {
       skipped.addSystemEvent(event.get().source(), event.get().type());
+      return Checked.NOTHING;
+    }
+    if (readmits.test(event.get())) {
+      skipped.add(Skipped.Reason.REVOKED);
       return Checked.NOTHING;
     }
     io.varve.proto.v1.NewEvent sent = encode(event.get());

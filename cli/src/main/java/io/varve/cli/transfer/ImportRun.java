@@ -69,7 +69,8 @@ final class ImportRun {
     // imported under the same name.
     long known = recheckAll ? 0 : Math.max(0, before.lastSequence() - 1);
     EntryCheck check =
-        new EntryCheck(client.logName(), voidInvalid, keepRecorded, Optional.empty());
+        new EntryCheck(client.logName(), voidInvalid, keepRecorded, Optional.empty())
+            .keepingRevocations(client);
     OriginImport importing =
         new OriginImport(client, buffer, voidInvalid, check, known, before.lastSequence());
     long count = 0;

@@ -29,6 +29,7 @@ final class Skipped {
         "records of settings and access",
         "create the access tokens, retention rules, schemas and quotas again"),
     CLIENTS("client records", "register and revoke the clients again with 'varve token'"),
+    REVOKED("records of revoked clients", "they stay revoked until 'varve token readmit'"),
     /** Blank lines, and records that mean nothing outside their store. */
     OTHER("", "");
 

@@ -164,6 +164,21 @@ class RestoreCommandTest {
     assertThat(refusal()).startsWith("revocations/" + file.getFileName() + " is damaged");
   }
 
+  @Test
+  void userWhoseRevocationARestoreRepeatsCanBeReadmitted(Cli cli) throws Exception {
+    String before = done(cli.run("backup", target(), "--json")).get("backup").asString();
+    done(cli.run("token", "revoke", "--user=bob", "--json"));
+    done(cli.run("backup", target(), "--json"));
+    done(restore("--backup", before, "--json"));
+    nodes.startAll();
+    Cli restored = nodes.cli();
+    assertThat(restored.run("token", "list", "--user=bob").out()).contains("revoked");
+
+    done(restored.run("token", "readmit", "--user=bob", "--json"));
+
+    assertThat(restored.run("token", "list", "--user=bob").out()).doesNotContain("revoked");
+  }
+
   private static Cli.Result append(Cli cli, String source, String id) {
     return cli.run(
         "append", "--json", "--source", source, "--type", "T", "--append-id", id, "--data", "1");

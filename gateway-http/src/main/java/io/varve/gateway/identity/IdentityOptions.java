@@ -133,9 +133,7 @@ public record IdentityOptions(
    * current ones, whatever an earlier login has stored.
    */
   Grants effective(Grants grants, Optional<String> user) {
-    return issuers.stream()
-        .filter(issuer -> user.filter(id -> id.startsWith(issuer.userPrefix())).isPresent())
-        .findFirst()
+    return user.flatMap(id -> Issuer.ofUser(issuers, id))
         .map(issuer -> grants.allowing(issuer.appendTypes(), issuer.appendTags()))
         .orElse(grants)
         .inheriting(defaultGrants);
@@ -188,15 +186,21 @@ public record IdentityOptions(
     for (Issuer one : issuers) {
       if (issuers.stream()
               .filter(other ->
-                  other.url().equals(one.url()) || other.userPrefix().startsWith(one.userPrefix()))
+                  other.url().equals(one.url()) || overlap(one.userPrefix(), other.userPrefix()))
               .count()
           > 1) {
         throw new IllegalArgumentException(
             one.url()
                 + " must be listed only once, and its userPrefix must not be a prefix of another"
-                + " issuer's");
+                + " issuer's. Change only that of a new issuer: revocations and shares name users"
+                + " with their prefix");
       }
     }
+  }
+
+  /** One issuer may have no prefix, so that a second can be added without renaming its users. */
+  private static boolean overlap(String prefix, String other) {
+    return prefix.isEmpty() ? other.isEmpty() : other.startsWith(prefix);
   }
 
   @AutoBuilder

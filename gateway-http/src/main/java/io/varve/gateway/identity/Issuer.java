@@ -3,6 +3,7 @@ package io.varve.gateway.identity;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -67,5 +68,12 @@ public record Issuer(
       throw new IllegalArgumentException(
           "'" + url + "' must begin with https://, or with http://localhost");
     }
+  }
+
+  /** Returns the issuer that a user id belongs to: the one with the longest matching prefix. */
+  static Optional<Issuer> ofUser(List<Issuer> issuers, String user) {
+    return issuers.stream()
+        .filter(issuer -> user.startsWith(issuer.userPrefix))
+        .max(Comparator.comparingInt(issuer -> issuer.userPrefix.length()));
   }
 }

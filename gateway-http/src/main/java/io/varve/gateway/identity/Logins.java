@@ -152,6 +152,10 @@ final class Logins implements AutoCloseable {
       if (subject.isEmpty() || user.getBytes(UTF_8).length > Login.MAX_USER_BYTES) {
         throw refused("must have a 'sub' of 1 to " + Login.MAX_USER_BYTES + " bytes");
       }
+      List<Issuer> all = byUrl.values().stream().map(Trusted::issuer).toList();
+      if (!Issuer.ofUser(all, user).equals(Optional.of(issuer))) {
+        throw refused("has a 'sub' that begins with another issuer's userPrefix");
+      }
       requireAudience(issuer, claims.getClaims());
       Set<String> why = new LinkedHashSet<>();
       Grants grants =

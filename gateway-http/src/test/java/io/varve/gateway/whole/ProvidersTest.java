@@ -82,6 +82,7 @@ class ProvidersTest extends WholeGatewayTest {
                 Optional.of("azp"),
                 "t/{path:groups}/",
                 "r/{claim:resource_access.app.example.roles}/"),
+            issuer("first", Optional.empty(), "first/{sub}/"),
             issuer("entra", Optional.empty(), "t/{claim:groups}/"),
             issuer("tenants", Optional.empty(), "*").in(new ClaimLogs(List.of("org-{claim:org}"))));
     trustingGateway =
@@ -111,7 +112,7 @@ class ProvidersTest extends WholeGatewayTest {
         url(name),
         "app",
         audienceClaim,
-        name + ":",
+        name.equals("first") ? "" : name + ":",
         granted,
         granted,
         List.of("Painted", "web.*"),
@@ -139,6 +140,17 @@ class ProvidersTest extends WholeGatewayTest {
 
   private String own(String user, int seconds, String tenant) {
     return login("own", user, seconds, "'aud':'app','tenant':'" + tenant + "'");
+  }
+
+  @Test
+  void issuerWithoutUserPrefixCannotNameAnotherIssuersUser() {
+    Http fay = trusting.as(login("first", "fay", 600, "'aud':'app'"));
+    assertThat(fay.get("/v1/events?source=first/fay/x").status()).isEqualTo(200);
+
+    Http.Answer posing =
+        trusting.as(login("first", "own:fay", 600, "'aud':'app'")).get("/v1/grants");
+    assertThat(posing.status()).isEqualTo(401);
+    assertThat(posing.json().path("detail").asString()).contains("another issuer's userPrefix");
   }
 
   /** Returns one client that sends the login token, and one that sends a device token for it. */

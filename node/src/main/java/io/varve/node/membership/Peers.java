@@ -144,12 +144,12 @@ public final class Peers implements PeerCalls, AutoCloseable {
       boolean wasSilent = silentBefore.contains(one.address);
       awaitResponse(one, wasSilent ? SILENT_MILLIS : timeoutMillis(deadline), answers);
     }
-    forgetOthers(addresses);
+    forgetOthers(addresses, asked);
     return answers;
   }
 
   private void awaitResponse(Asked asked, long millis, Map<String, ProbeResponse> answers) {
-    String label = asked.id.isEmpty() ? asked.address : asked.id;
+    String label = label(asked);
     try {
       ProbeResponse answer = get(asked.answer, millis);
       if (asked.id.isEmpty()) {
@@ -178,12 +178,15 @@ public final class Peers implements PeerCalls, AutoCloseable {
   }
 
   /** Drops the channels and status of removed or moved members. */
-  private void forgetOthers(Set<String> addresses) {
+  private void forgetOthers(Set<String> addresses, List<Asked> asked) {
     channels.retain(addresses);
     silent.retainAll(addresses);
-    Set<String> labels = new HashSet<>(addresses);
-    members.others().forEach(member -> labels.add(member.id()));
-    absent.keySet().retainAll(labels);
+    // A contact's address is no label any more once the contact is known as a member.
+    absent.keySet().retainAll(asked.stream().map(Peers::label).toList());
+  }
+
+  private static String label(Asked asked) {
+    return asked.id.isEmpty() ? asked.address : asked.id;
   }
 
   /** The peers that missed the last probe, by id, each with the reason. */

@@ -263,7 +263,8 @@ public final class Restoration {
         position,
         event -> {
           if (SystemSource.onRestore(event.getSource()) == SystemSource.OnRestore.REVOKE) {
-            revoked.add(repeated(event));
+            // The metadata says whether readmitting a device's user undoes the revocation.
+            revoked.add(repeated(event).toBuilder().setMetadata(event.getMetadata()).build());
           }
           droppedLog(event)
               .flatMap(core.logs()::find)

@@ -129,6 +129,8 @@ class AdminServerTest {
         .startsWith("HTTP/1.1 403 ")
         .contains("use localhost or an IP address");
     assertThat(metricsFor("localhost:4522")).startsWith("HTTP/1.1 200 ");
+    assertThat(metricsFor("localhost:4522\r\nOrigin: https://site.example"))
+        .startsWith("HTTP/1.1 403 ");
     assertThat(raw("GET /live HTTP/1.0\r\n\r\n")).startsWith("HTTP/1.1 200 ");
   }
 

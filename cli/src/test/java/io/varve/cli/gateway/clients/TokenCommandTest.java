@@ -106,6 +106,25 @@ class TokenCommandTest {
   }
 
   @Test
+  void importOfAnEarlierExportDoesNotReadmit() throws IOException {
+    cli.run("token", "register", "--public-key", jwk, "--json").done();
+    String exported =
+        cli.run("export")
+            .out()
+            .lines()
+            .filter(line -> line.contains(clientId))
+            .findFirst()
+            .orElseThrow();
+    Path file = Files.writeString(directory.resolve("before.jsonl"), exported + "\n");
+    cli.run("token", "revoke", "--client", clientId, "--json").done();
+
+    assertThat(cli.run("import", file.toString()).out())
+        .contains("Skipped records of revoked clients (1)");
+
+    assertThat(listed().get("status").asString()).isEqualTo("revoked");
+  }
+
+  @Test
   void unregisteredClientCanBeRevokedButNotGranted() {
     long head = head();
     Cli.Result unknown = cli.run("token", "grant", "--client", clientId, "--read", "*");
